@@ -11,6 +11,10 @@ import io.dynamo.spi.Address;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,11 +95,22 @@ final class RingCache {
     }
 
     private String reason(Status status) {
-        String reason = status.getCode() + ": " + status.getDescription();
-        // What gRPC says if a node expects TLS and gets plain text.
-        return settings.tls().enabled() || !reason.endsWith("Network closed for unknown reason")
+        Throwable cause = status.getCause();
+        String reason = status.getCode() + ": " + status.getDescription()
+                + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage());
+        return settings.tls().enabled() || !hasHungUp(status)
                 ? reason
                 : reason + "; if the nodes use TLS, set client.tls.cert, client.tls.key and client.tls.trust";
+    }
+
+    /** Returns whether the seed closed or reset a connection, as a node with TLS does if it gets plain text. */
+    private static boolean hasHungUp(Status status) {
+        Throwable cause = status.getCause();
+        boolean neverConnected = cause instanceof ConnectException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof UnknownHostException;
+        return cause instanceof IOException && !neverConnected
+                || "Network closed for unknown reason".equals(status.getDescription());
     }
 
     private RingResponse fetch(Address node, long timeoutNanos) {

@@ -1,6 +1,7 @@
 package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -9,22 +10,29 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.testing.FreePorts;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client's first contact with a cluster. */
 class ConnectIT {
@@ -77,6 +85,32 @@ class ConnectIT {
         } finally {
             server.shutdownNow();
         }
+    }
+
+    /** A node with TLS closes a connection in plain text. The client sees a reset if the node had not read everything. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void seedThatHangsUp_makesTheClientNameItsTlsSettings(boolean resets) throws IOException {
+        try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            CompletableFuture<DynamoClient> connected = CompletableFuture.supplyAsync(
+                    () -> DynamoClient.connect("127.0.0.1:" + seed.getLocalPort()), task -> new Thread(task).start());
+            try (Socket connection = seed.accept()) {
+                assertThat(connection.getInputStream().read()).isNotNegative();
+                connection.setSoLinger(true, 0);
+                if (!resets) {
+                    connection.shutdownOutput();
+                    connection.getInputStream().readAllBytes();
+                }
+            }
+            assertThatThrownBy(connected::join).hasMessageContaining("client.tls.cert");
+        }
+    }
+
+    @Test
+    void seedThatDoesNotListen_isNotTakenForOneWithTls() {
+        assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + FreePorts.inARow(1)))
+                .hasMessageContaining("Connection refused")
+                .hasMessageNotContaining("client.tls");
     }
 
     @Test
