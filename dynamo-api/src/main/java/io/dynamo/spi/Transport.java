@@ -67,6 +67,17 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns whether another node refused the last connection for a lasting reason, such as another cluster name. A node
+     * that wants to join gives up when all its seeds do so.
+     *
+     * @param to the address of another node
+     * @return false if another attempt may succeed, or nothing is known; if true, {@link #problem} has the reason
+     */
+    default boolean isRefusedBy(Address to) {
+        return false;
+    }
+
+    /**
      * Starts to serve clients outside the cluster, if this transport supports them. Called at most once, after
      * {@link #start}, when the node is ready. The transport must refuse client calls that arrive earlier.
      *

@@ -70,8 +70,10 @@ public final class Joining implements Transport.Receiver {
     }
 
     private void ask(int attempt) {
-        if (!joined.isDone()) {
-            List<Address> seeds = settings.cluster().seeds();
+        List<Address> seeds = settings.cluster().seeds();
+        if (seeds.stream().allMatch(transport::isRefusedBy)) {
+            refused(transport.problem(seeds.get(0)));
+        } else if (!joined.isDone()) {
             transport.send(seeds.get(attempt / ASKED_IN_A_ROW % seeds.size()), request);
             runtime.schedule(AGAIN_NANOS, () -> ask(attempt + 1));
         }
@@ -84,8 +86,7 @@ public final class Joining implements Transport.Receiver {
             return;
         }
         if (answer.state().length == 0) {
-            joined.completeExceptionally(new StorageFailedException(
-                    "node " + settings.nodeId() + " was refused: " + answer.refusal(), Outcome.NOT_APPLIED, null));
+            refused(answer.refusal());
             return;
         }
         if (JoinProof.isSigned(settings.cluster(), answer)) {
@@ -94,6 +95,11 @@ public final class Joining implements Transport.Receiver {
                 joined.complete(state);
             }
         }
+    }
+
+    private void refused(String why) {
+        joined.completeExceptionally(new StorageFailedException(
+                "node " + settings.nodeId() + " was refused: " + why, Outcome.NOT_APPLIED, null));
     }
 
     private static @Nullable ClusterStateMessage open(Frame frame) {

@@ -154,6 +154,11 @@ final class GrpcEndpoint {
         return known == null ? "" : known.problem();
     }
 
+    boolean isRefusedBy(Address to) {
+        Peer known = peers.get(to);
+        return known != null && known.isRefused();
+    }
+
     /** Closes everything at once, and waits for that less than a second. Does not wait if called on an event loop. */
     void close() {
         closed = true;

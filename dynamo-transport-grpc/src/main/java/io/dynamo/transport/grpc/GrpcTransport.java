@@ -96,6 +96,12 @@ final class GrpcTransport implements Transport {
     }
 
     @Override
+    public boolean isRefusedBy(Address to) {
+        GrpcEndpoint open = endpoint;
+        return open != null && open.isRefusedBy(to);
+    }
+
+    @Override
     public void serve(ClientService node) {
         GrpcEndpoint open = endpoint;
         if (open != null) {

@@ -38,6 +38,7 @@ final class Peer {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
     private volatile String problem = "";
+    private volatile boolean isRefused;
     private volatile boolean down;
     private volatile boolean closed;
     private @Nullable PeerStream stream;
@@ -65,6 +66,11 @@ final class Peer {
     /** Returns why the last attempt to connect failed; empty if there is a connection, or was no attempt. */
     String problem() {
         return problem;
+    }
+
+    /** Returns whether the peer refused the headers of the last stream: its cluster name, protocol or certificate. */
+    boolean isRefused() {
+        return isRefused;
     }
 
     void close() {
@@ -173,6 +179,7 @@ final class Peer {
      */
     void accepted(PeerStream from) {
         if (from == stream && !closed) {
+            isRefused = false;
             problem = "";
             long millis = dialer.settings().reconnectMax().toMillis();
             var unused = loop.schedule(() -> lasted(from), millis, TimeUnit.MILLISECONDS);
@@ -203,6 +210,7 @@ final class Peer {
         if (from == stream) {
             stream = null;
             fail(status);
+            isRefused = !from.isAccepted() && status.getCode() == Status.Code.FAILED_PRECONDITION;
         }
     }
 

@@ -47,6 +47,10 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
                 TimeUnit.MILLISECONDS);
     }
 
+    boolean isAccepted() {
+        return isAccepted;
+    }
+
     /** Returns whether frames can be sent. Before the peer has shown that it is a member, it gets none. */
     boolean isReady() {
         return isAccepted && call.isReady();

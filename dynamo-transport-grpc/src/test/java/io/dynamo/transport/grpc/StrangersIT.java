@@ -33,15 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,9 +115,8 @@ class StrangersIT {
         return ended.get(10, TimeUnit.SECONDS);
     }
 
-    /** Both log it at once. The call that opens the node tries for a minute before it fails with the same reason. */
     @Test
-    void nodeOfAnotherCluster_cannotJoin_andBothSidesSayWhy() throws Exception {
+    void nodeOfAnotherCluster_cannotJoin_andBothSidesSayWhy() {
         DynamoConfig other = DynamoConfig.of(Map.of(
                 "node.id",
                 "b",
@@ -134,17 +129,9 @@ class StrangersIT {
                 "cluster.seeds.0",
                 "127.0.0.1:" + port));
         String why = "node a refuses node b: it belongs to cluster \"market\", node a to cluster \"dynamo\"";
-        ExecutorService opening = Executors.newSingleThreadExecutor();
-        Future<DynamoNode> opened = opening.submit(() -> DynamoNode.open(other));
 
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(logged)
-                        .anyMatch(line -> line.startsWith("io.dynamo.transport.grpc " + why))
-                        .anyMatch(line ->
-                                line.contains("node b has no stream to 127.0.0.1:" + port) && line.contains(why)));
-
-        opening.shutdownNow();
-        assertThatThrownBy(opened::get).hasMessageContaining("interrupted while node b was opening");
+        assertThatThrownBy(() -> DynamoNode.open(other)).hasMessageContainingAll("node b was refused", why);
+        assertThat(logged).anyMatch(line -> line.startsWith("io.dynamo.transport.grpc " + why));
     }
 
     @Test

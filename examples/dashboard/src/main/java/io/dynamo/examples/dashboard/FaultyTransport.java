@@ -76,6 +76,11 @@ final class FaultyTransport implements Transport {
     }
 
     @Override
+    public boolean isRefusedBy(Address to) {
+        return inner.isRefusedBy(to);
+    }
+
+    @Override
     public void serve(ClientService service) {
         inner.serve(service);
     }
