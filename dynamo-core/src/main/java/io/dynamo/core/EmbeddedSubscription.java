@@ -25,7 +25,7 @@ final class EmbeddedSubscription implements EventSubscription {
         Objects.requireNonNull(store, "store");
         Objects.requireNonNull(key, "key");
         StoredKey placed = place(store, key);
-        queue.watch(placed.toString());
+        queue.watch(placed.toString(), placed.bytes());
         var unused = core.read(placed.partition(), data -> {
             queue.tell((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
             return placed;

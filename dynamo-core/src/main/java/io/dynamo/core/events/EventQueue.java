@@ -2,14 +2,16 @@ package io.dynamo.core.events;
 
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeEvent.EventsLost;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,7 @@ public final class EventQueue {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
     private final AtomicBoolean isRunning = new AtomicBoolean();
-    private final ConcurrentSkipListSet<String> watched = new ConcurrentSkipListSet<>();
+    private final Map<String, byte[]> watched = new ConcurrentSkipListMap<>();
     private volatile boolean isClosed;
 
     EventQueue(EventSink sink, Consumer<NodeEvent> listener, Executor executor) {
@@ -107,9 +109,18 @@ public final class EventQueue {
         }
     }
 
-    /** Watches a key, given as the store's name, a slash and the key. */
-    public void watch(String key) {
-        watched.add(key);
+    /**
+     * Watches a key.
+     *
+     * @param key the store's name, a slash and the key
+     * @param stored the key of its record in the storage
+     */
+    public void watch(String key, byte[] stored) {
+        watched.put(key, stored);
+    }
+
+    Stream<byte[]> watched() {
+        return watched.values().stream();
     }
 
     public void unwatch(String key) {
@@ -121,7 +132,7 @@ public final class EventQueue {
     }
 
     boolean watches(String key) {
-        return watched.contains(key);
+        return watched.containsKey(key);
     }
 
     /** Calls the listener no more, except for an event that it is about to get. */

@@ -5,8 +5,11 @@ import io.dynamo.spi.NodeRuntime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -74,6 +77,13 @@ public final class EventSink {
     /** Returns whether anybody watches any key. */
     public boolean isWatching() {
         return !all().isEmpty() && all().stream().anyMatch(EventQueue::isWatching);
+    }
+
+    /** Returns the watched keys in a range of the storage, which excludes its end. */
+    public NavigableSet<byte[]> watched(byte[] from, byte[] to) {
+        NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+        all().stream().flatMap(EventQueue::watched).forEach(keys::add);
+        return keys.subSet(from, true, to, false);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dynamo.core.node;
 
+import io.dynamo.api.NodeEvent.RecordChanged;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.replica.CommitBatch;
@@ -119,5 +120,13 @@ final class FormerRecords {
             hasFailed |= isLost;
             data.trees().forget(partition);
         });
+        batch.tellAfter(() -> context.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
+    }
+
+    private void tellDeleted(StoredKey key) {
+        context.events()
+                .tellWatchers(
+                        key.toString(),
+                        (node, at) -> new RecordChanged(node, at, data.replica().show(key)));
     }
 }

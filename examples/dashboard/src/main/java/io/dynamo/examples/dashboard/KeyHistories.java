@@ -52,7 +52,7 @@ final class KeyHistories {
     }
 
     /**
-     * Forgets what the former owners of keys store: they delete it without a word, or have left the cluster.
+     * Forgets what the former owners of keys store: those that are down, or have left the cluster, tell nothing.
      *
      * @param places tells where keys lie now
      */
