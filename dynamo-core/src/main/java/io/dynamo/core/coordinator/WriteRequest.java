@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteRequest extends QuorumRequest {
 
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long JOINING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The part of the timeout for which owners are preferred to fallbacks: a node that forwards waits for an eighth. */
     private static final int OWNERS_FIRST = 16;
 
@@ -291,6 +292,21 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         return 0;
+    }
+
+    /**
+     * A cluster of fewer than W members has no fallback for a node that joins. So a write waits within its timeout until
+     * that node has opened.
+     */
+    @Override
+    long againNanos() {
+        boolean isTooSmall = lists.all().size() > 1 && lists.first().peers().length < required;
+        return isTooSmall && localFailure == null ? JOINING_NANOS : 0;
+    }
+
+    @Override
+    boolean isWorthAskingAgain(ReplicaCall call) {
+        return !call.isOk();
     }
 
     private boolean coversAnother(ReplicaCall call, Peer[] list, boolean[] isCovered) {

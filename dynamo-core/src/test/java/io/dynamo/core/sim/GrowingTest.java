@@ -3,6 +3,8 @@ package io.dynamo.core.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.EventSubscription;
+import io.dynamo.api.NodeEvent.RecordChanged;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.ring.ClusterState;
@@ -14,6 +16,9 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.KeySpace;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -313,12 +318,56 @@ class GrowingTest extends GrowingCluster {
         });
     }
 
+    /** One member with the default quorums, which only a larger cluster can fill. */
+    private void startAlone() {
+        open(1, 1);
+        change("a", state -> state.quorum(new StoreQuorum("notes", 1, 1, 1), new StoreQuorum("notes", 3, 2, 2)));
+        awaitSettled();
+        load = new SteadyLoad(cluster);
+        cluster.run(Duration.ofSeconds(5));
+    }
+
+    /** With W = 2 a write needs the second member, and no fallback can take its place. */
+    @Test
+    void secondMember_thatOpensSlowly_delaysWrites_butNoneIsRefused() {
+        startAlone();
+        String second = cluster.join();
+        cluster.runUntil(() -> cluster.members().latest().phase() == Phase.COPYING, LIMIT);
+        cluster.pause(second, SECOND.dividedBy(2));
+        awaitSettled();
+        end("a second member");
+        assertThat(load.failed).isEmpty();
+    }
+
+    @Test
+    void formerOwner_tellsThatItHasDeletedAWatchedKey() {
+        open(3, 3);
+        write("k");
+        Map<String, Boolean> isStored = new TreeMap<>();
+        EventSubscription events = cluster.node("a").listen(event -> {
+            if (event instanceof RecordChanged changed) {
+                isStored.put(
+                        changed.record().key(), !changed.record().versions().isEmpty());
+            }
+        });
+        IntStream.range(0, KEYS).forEach(key -> events.watch("notes", "k" + key));
+        cluster.join();
+        awaitSettled();
+        cluster.run(SECOND.multipliedBy(5));
+        assertThat(isStored)
+                .hasSize(KEYS)
+                .containsValue(false)
+                .allSatisfy((key, is) -> assertThat(is)
+                        .as(key)
+                        .isEqualTo(cluster.members().owners("notes", key, 3).contains("a")));
+    }
+
     /** A new cluster each time: the load never ends, and changes take longer with more data. */
     @Test
     void oneByOne_fromOneMember_andBack() {
         int most = ROUNDS > 1 ? 12 : 5;
         for (int round = 1; round <= ROUNDS; round++) {
-            start(1, 1);
+            startAlone();
             while (cluster.ids().size() < most) {
                 cluster.join();
                 awaitSettled();
