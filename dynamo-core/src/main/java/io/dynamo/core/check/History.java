@@ -19,8 +19,8 @@ public final class History {
     final List<WriteEvent> writes = new ArrayList<>();
     final List<ReadEvent> reads = new ArrayList<>();
     final Map<String, ReadEvent> finals = new TreeMap<>();
-    /** Writes that two coordinators executed. Until these have exchanged the key, one may show the write again. */
-    final TreeSet<Integer> executedTwice = new TreeSet<>();
+    /** Writes that two coordinators executed, each with the later writes whose clients had seen its repeat. */
+    final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
 
     private final List<Destruction> destructions = new ArrayList<>();
     private final List<Absence> absences = new ArrayList<>();
@@ -107,9 +107,10 @@ public final class History {
      * Notes that two coordinators executed a write, because they could not hear each other.
      *
      * @param number the number of the write
+     * @param coveringRepeat the writes whose contexts cover the version of the second coordinator
      */
-    public void executedTwice(int number) {
-        executedTwice.add(number);
+    public void executedTwice(int number, SortedSet<Integer> coveringRepeat) {
+        executedTwice.put(number, coveringRepeat);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dynamo.core.check;
 import io.dynamo.core.check.WriteEvent.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -58,11 +59,22 @@ public final class HistoryChecker {
         }
         checkSession(read, past(read.allRoots()));
         for (int value : read.values()) {
-            if (!history.executedTwice.contains(value)) {
-                checkDominated(read.key(), value, read.roots(), where);
-            }
+            checkDominated(read.key(), value, ableToReplace(value, read.roots()), where);
         }
         checkFresh(read);
+    }
+
+    /**
+     * Returns the writes that replace a value at once, on any replica. A write that has seen only the first of two attempts
+     * replaces the repeat later, on a replica that knows both (ADR 0003).
+     */
+    private Collection<Integer> ableToReplace(int value, Collection<Integer> writes) {
+        Set<Integer> coveringRepeat = history.executedTwice.get(value);
+        return coveringRepeat == null
+                ? writes
+                : writes.stream()
+                        .filter(write -> !Collections.disjoint(past(List.of(write)), coveringRepeat))
+                        .toList();
     }
 
     private void checkFinal(ReadEvent end) {

@@ -200,17 +200,16 @@ final class DotLedger {
         return dots;
     }
 
-    /** Returns the values of writes that were executed twice. */
-    List<byte[]> valuesExecutedTwice() {
-        List<byte[]> values = new ArrayList<>();
+    /** Returns one version of each put that was executed twice. */
+    List<Version> executedTwice() {
+        List<Version> versions = new ArrayList<>();
         for (List<Dot> dots : byWrite.values()) {
             Version first = dots.size() < 2 ? null : byDot.get(dots.get(0));
-            byte[] value = first == null ? null : first.value();
-            if (value != null) {
-                values.add(value);
+            if (first != null && !first.isTombstone()) {
+                versions.add(first);
             }
         }
-        return values;
+        return versions;
     }
 
     /** Returns the versions of a key that have an expiry time. */

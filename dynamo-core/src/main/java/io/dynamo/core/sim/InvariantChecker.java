@@ -19,6 +19,7 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +28,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +60,9 @@ final class InvariantChecker {
     private final PruningChecker pruning;
     private final List<String> violations = new ArrayList<>();
     private final Map<Integer, WriteId> ids = new TreeMap<>();
-    // Reads whose deletes are looked up at the end, when the dots of all deletes are known.
+    private final Map<Integer, CausalContext> contexts = new TreeMap<>();
     private final TreeSet<Integer> refusedAndFound = new TreeSet<>();
+    // Reads whose deletes are looked up at the end, when the dots of all deletes are known.
     private final List<Unjudged> unjudged = new ArrayList<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
 
@@ -99,6 +103,13 @@ final class InvariantChecker {
 
     void violated(String what) {
         violations.add(what);
+    }
+
+    /** Notes the context that a client passes with a write. */
+    void began(WriteEvent write, Context context) {
+        if (context instanceof ContextTokens.Seen seen) {
+            contexts.put(write.number(), seen.causal());
+        }
     }
 
     /** Sets the id of a write. */
@@ -336,8 +347,10 @@ final class InvariantChecker {
 
     /** Returns all violations at the end of the simulation. */
     List<String> judge() {
-        for (byte[] value : ledger.valuesExecutedTwice()) {
-            history.executedTwice(TestValues.numberIn(value));
+        for (Version version : ledger.executedTwice()) {
+            history.executedTwice(
+                    TestValues.numberIn(Objects.requireNonNull(version.value())),
+                    covering(Dot.ofRepeat(version.writeId())));
         }
         expiry.judgeInstants();
         List<Dot> nameless = ledger.deletesOtherThan(ids.values());
@@ -348,6 +361,14 @@ final class InvariantChecker {
         all.addAll(ledger.violations);
         all.addAll(HistoryChecker.check(history));
         return all;
+    }
+
+    /** Returns the writes whose contexts cover a dot. */
+    private SortedSet<Integer> covering(Dot dot) {
+        return contexts.entrySet().stream()
+                .filter(write -> write.getValue().contains(dot))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** I11: no node acknowledged more unwritten records than its write buffer allows. */

@@ -226,6 +226,7 @@ final class SimulatedClient {
             boolean isDelete = operation.verb() == Verb.DELETE;
             WriteEvent write = checker.history.begin(
                     key, isDelete, name, cluster.scheduler().nowNanos(), known.values());
+            checker.began(write, known.context());
             Optional<WriteId> given = Optional.empty();
             if (random.happens(0.4)) {
                 // Applications create write ids with the clock of their own process.
