@@ -21,27 +21,25 @@ import org.junit.jupiter.api.Test;
 class SimDeterminismTest {
 
     private static final int SEEDS = Integer.getInteger("sim.determinism.seeds", 50);
+    private static final List<String> EXPECTED = hashes(SEEDS);
 
     @Test
     void sameSeed_twiceInOneJvm_hasTheSameTrace() {
-        List<String> once = hashes(SEEDS);
-        assertThat(hashes(SEEDS)).isEqualTo(once);
-        assertThat(once).doesNotHaveDuplicates();
+        assertThat(hashes(SEEDS)).isEqualTo(EXPECTED).doesNotHaveDuplicates();
     }
 
     @Test
     void sameSeed_inOtherJvms_hasTheSameTrace() {
         Path here = Path.of(System.getProperty("java.home"));
-        List<String> expected = hashes(SEEDS);
-        assertThat(hashesOf(here, "-XX:hashCode=2")).isEqualTo(expected);
-        assertThat(hashesOf(here, "-XX:hashCode=5", "-XX:+UseSerialGC")).isEqualTo(expected);
+        assertThat(hashesOf(here, "-XX:hashCode=2")).isEqualTo(EXPECTED);
+        assertThat(hashesOf(here, "-XX:hashCode=5", "-XX:+UseSerialGC")).isEqualTo(EXPECTED);
     }
 
     @Test
     void sameSeed_onANewerJdk_hasTheSameTrace() {
         Optional<Path> newer = newerJdk();
         assumeTrue(newer.isPresent(), "skipped: no JDK 25 in /usr/lib/jvm");
-        assertThat(hashesOf(newer.orElseThrow(), "-XX:hashCode=2")).isEqualTo(hashes(SEEDS));
+        assertThat(hashesOf(newer.orElseThrow(), "-XX:hashCode=2")).isEqualTo(EXPECTED);
     }
 
     @Test
@@ -91,6 +89,7 @@ class SimDeterminismTest {
         command.addAll(List.of(flags));
         command.addAll(List.of(
                 "-Xmx1g",
+                "-XX:TieredStopAtLevel=1",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
@@ -117,7 +116,7 @@ class SimDeterminismTest {
         private PrintHashes() {}
 
         public static void main(String[] args) {
-            hashes(Integer.parseInt(args[0])).forEach(System.out::println);
+            SeedBlock.run("swarm", 1, Integer.parseInt(args[0]), report -> System.out.println(report.hash()));
         }
     }
 }

@@ -39,7 +39,7 @@ final class ServiceProcess implements AutoCloseable {
         // A build that runs in the background may ignore Ctrl-C, and a JVM then goes on ignoring it.
         command.addAll(List.of("env", "--default-signal=INT"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-Xmx192m");
+        command.addAll(List.of("-Xmx192m", "-XX:TieredStopAtLevel=1"));
         command.addAll(settings);
         command.addAll(List.of("-jar", JAR.toString()));
         command.addAll(List.of(arguments));
