@@ -5,6 +5,9 @@
     </encoder>
   </appender>
 
+  <!-- Says when the node has been removed from its cluster, so that the process may be stopped. -->
+  <logger name="io.dynamo.core.node.StopReason" level="INFO" />
+
   <root level="WARN">
     <appender-ref ref="console" />
   </root>

@@ -89,12 +89,6 @@ final class SteadyAdds implements AutoCloseable {
         stepNanos = now;
     }
 
-    /** The next check counts from here. */
-    void forgetRefused() {
-        System.out.println(refused.size() + " refused until now");
-        refused.clear();
-    }
-
     /** Clients that were refused could not have gone on. Those of nodes that were down do not count. */
     void assertHardlyAnyRefused() {
         int writes = acknowledged.values().stream().mapToInt(Set::size).sum();
