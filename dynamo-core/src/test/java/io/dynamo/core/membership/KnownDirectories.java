@@ -2,7 +2,6 @@ package io.dynamo.core.membership;
 
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.membership.DirectoryTable.Entry;
-import io.dynamo.core.wire.DirectoryTableMessage;
 import io.dynamo.spi.StorageEngine;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +23,5 @@ public final class KnownDirectories {
         directories.forEach((id, directory) -> entries.put(id, Entry.of(List.of(directory), new TreeMap<>())));
         var self = new DataDirectoryRegistry.Own("", new DirectoryId(0, 0));
         new DataDirectoryRegistry(self, directories.keySet(), engine, Runnable::run).learn(DirectoryTable.of(entries));
-    }
-
-    /** Returns a message which tells that a member's data directory was replaced. */
-    public static DirectoryTableMessage replaced(String member, DirectoryId directory) {
-        DirectoryTable news = DirectoryTable.EMPTY.retire(member, List.of(directory));
-        return new DirectoryTableMessage(DirectoryTableCodec.encode(news), true);
     }
 }

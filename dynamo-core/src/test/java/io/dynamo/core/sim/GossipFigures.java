@@ -6,6 +6,7 @@ import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.events.EventSink;
+import io.dynamo.core.membership.GossipingMember;
 import io.dynamo.core.membership.KnownDirectories;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.membership.MembershipCallbacks;
@@ -31,11 +32,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Measures what members send each other about themselves (Dynamo §4.8), for {@code docs/performance.md}. Only the
- * membership of each node runs. Of a larger cluster only the first {@value #RUNNING_MAX} members run, and their
- * heartbeats are scaled up: every pair of members sends the same.
+ * membership of each node runs. Rounds are counted with all members, without heartbeats. For the other figures at most
+ * {@value #RUNNING_MAX} members run, and their heartbeats are scaled up: every pair of members sends the same.
  */
 final class GossipFigures implements MembershipCallbacks.Lanes {
 
@@ -57,21 +59,24 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     private long bytes;
     private int informed;
 
-    private GossipFigures(int count) {
+    private GossipFigures(int count, int running) {
         List<Member> members = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String id = String.format(Locale.ROOT, "node-%04d", i);
             members.add(new Member(id, new Address("virtual", i), 1, "", Standing.JOINED));
         }
         state = WideClusters.of(members, OWNERS, PARTITIONS);
-        running = Math.min(count, RUNNING_MAX);
+        this.running = running;
         network.tap((from, to, frame) -> bytes += to <= running ? frame.bytes().length : 0);
         SeededRandom random = scheduler.random("directories");
         members.forEach(member -> directories.put(member.id(), new DirectoryId(random.nextLong(), random.nextLong())));
+    }
+
+    private void startAll(Consumer<MembershipContext> open) {
         // Evenly, so that any fifth of a second has a fifth of the heartbeats.
         for (int i = 0; i < running; i++) {
-            Member member = members.get(i);
-            scheduler.at(i * SECOND / running, null, () -> start(member));
+            Member member = state.members().get(i);
+            scheduler.at(i * SECOND / running, null, () -> start(member, open));
         }
     }
 
@@ -82,12 +87,14 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
      */
     public static void main(String[] args) {
         System.out.println("figure,members,value");
-        for (String count : args) {
-            new GossipFigures(Integer.parseInt(count)).measure();
+        for (String argument : args) {
+            int count = Integer.parseInt(argument);
+            new GossipFigures(count, Math.min(count, RUNNING_MAX)).measureTraffic();
+            new GossipFigures(count, count).measureRounds();
         }
     }
 
-    private void start(Member member) {
+    private void start(Member member, Consumer<MembershipContext> open) {
         NodeSettings settings = SimulatedSettings.of(
                 member.id(), List.of(new NodeSettings.Member(member.id(), member.address(), 1, "")), CALM);
         VirtualRuntime runtime = new VirtualRuntime(scheduler, member.id(), new VirtualClock(0, 0));
@@ -99,7 +106,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         engine.write(
                 StoredClusterState.put(new WriteBatch(), state),
                 Durability.SYNC,
-                stored -> incarnations.start(started -> open(new MembershipContext(
+                stored -> incarnations.start(started -> open.accept(new MembershipContext(
                         settings,
                         runtime,
                         engine,
@@ -149,7 +156,8 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         done.run();
     }
 
-    private void measure() {
+    private void measureTraffic() {
+        startAll(this::open);
         while (nodes.size() < running || !isSettled()) {
             run(SECOND / 5);
         }
@@ -161,9 +169,6 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         int members = state.members().size();
         print("KB sent by a member per second", perSecond / running * (members - 1) / (running - 1) / 1_000);
 
-        if (running == members) {
-            print("rounds of gossip until all know", rounds());
-        }
         bytes = 0;
         long start = scheduler.nowNanos();
         Member first = state.members().get(0);
@@ -176,18 +181,18 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     }
 
     /** Tells one member several times of a replaced data directory. Gossip alone spreads that, with a round each second. */
-    private double rounds() {
-        String other = state.members().get(1).id();
+    private void measureRounds() {
+        List<GossipingMember> all = new ArrayList<>();
+        startAll(context -> all.add(new GossipingMember(context, state)));
+        scheduler.runTo(60 * SECOND, () -> all.size() == running);
         long start = scheduler.nowNanos();
         for (int news = 1; news <= NEWS; news++) {
-            Membership first = nodes.get(0);
-            first.onMessage(new Envelope(
-                    other, first.session(), 0, KnownDirectories.replaced(other, new DirectoryId(news, news))));
-            while (nodes.stream().mapToLong(Membership::table).distinct().count() > 1) {
+            all.get(0).learnReplaced(new DirectoryId(news, news));
+            while (all.stream().mapToLong(GossipingMember::table).distinct().count() > 1) {
                 run(SECOND / 20);
             }
         }
-        return (double) (scheduler.nowNanos() - start) / SECOND / NEWS;
+        print("rounds of gossip until all know", (double) (scheduler.nowNanos() - start) / SECOND / NEWS);
     }
 
     private boolean isSettled() {
