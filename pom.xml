@@ -37,8 +37,8 @@
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.dir>${maven.multiModuleProjectDirectory}/.ci/forbidden</forbidden.dir>
     <test.heap>1g</test.heap>
-    <!-- Tests end before the optimizing compiler pays off: on two cores they take up to twice as long with it. -->
-    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+    <!-- Integration tests end before the optimizing compiler pays off. Simulations take twice as long without it. -->
+    <it.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.jit>
 
     <!-- library -->
     <caffeine.version>3.3.1</caffeine.version>
@@ -415,7 +415,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jit} -Djava.awt.headless=true</argLine>
+          <argLine>-Xmx${test.heap} -Djava.awt.headless=true</argLine>
           <includes>
             <include>**/*Test.java</include>
           </includes>
@@ -425,7 +425,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jit} -Djava.awt.headless=true</argLine>
+          <argLine>-Xmx${test.heap} ${it.jit} -Djava.awt.headless=true</argLine>
           <includes>
             <include>**/*IT.java</include>
           </includes>
@@ -601,9 +601,6 @@
     <!-- Many more simulated seeds than an ordinary build. -->
     <profile>
       <id>sim.long</id>
-      <properties>
-        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
-      </properties>
       <build>
         <plugins>
           <plugin>
