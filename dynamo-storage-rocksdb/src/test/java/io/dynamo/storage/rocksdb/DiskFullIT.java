@@ -11,7 +11,6 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +26,7 @@ class DiskFullIT {
     @Test
     void diskFull_writesAreRefusedReadsGoOnAndNothingIsLost() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
-        boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk.toString());
+        boolean mounted = Engines.run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk.toString());
         if (!mounted) {
             System.out.println("DiskFullIT: skipped, this user may not mount a file system");
         }
@@ -35,7 +34,7 @@ class DiskFullIT {
         try {
             fillAndReopen(disk);
         } finally {
-            assertThat(run("umount", "-l", disk.toString())).isTrue();
+            assertThat(Engines.run("umount", "-l", disk.toString())).isTrue();
         }
     }
 
@@ -78,15 +77,5 @@ class DiskFullIT {
         byte[] value = new byte[4_096];
         new java.util.Random(i).nextBytes(value);
         return new WriteBatch().put(KeySpace.RECORDS, bytes("k" + i), value);
-    }
-
-    private static boolean run(String... command) throws Exception {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
-        } catch (java.io.IOException e) {
-            return false;
-        }
     }
 }

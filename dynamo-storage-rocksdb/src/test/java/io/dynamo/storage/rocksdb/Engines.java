@@ -72,7 +72,17 @@ final class Engines {
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
-    /** What a crash at this moment would leave: the files as the operating system sees them. */
+    /** Runs a command, and returns whether it has succeeded. */
+    static boolean run(String... command) throws InterruptedException {
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Copies a directory; that of a running engine only as a whole, as files come and go in the background. */
     static Path copy(Path from, Path to) throws IOException {
         for (int tries = 1; ; tries++) {
