@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteRequest extends QuorumRequest {
 
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long JOINING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** A node that joins is asked this often within the timeout, if no fallback can take its place. */
+    private static final int JOINING_TRIES = 16;
     /** The part of the timeout for which owners are preferred to fallbacks: a node that forwards waits for an eighth. */
     private static final int OWNERS_FIRST = 16;
 
@@ -301,7 +302,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     long againNanos() {
         boolean isTooSmall = lists.all().size() > 1 && lists.first().peers().length < required;
-        return isTooSmall && localFailure == null ? JOINING_NANOS : 0;
+        return isTooSmall && localFailure == null ? (deadlineNanos - startNanos) / JOINING_TRIES : 0;
     }
 
     @Override

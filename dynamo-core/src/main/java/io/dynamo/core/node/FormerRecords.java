@@ -90,6 +90,7 @@ final class FormerRecords {
                 end = StoredKey.after(key.bytes());
             }
             delete(partition, range, end);
+            tellDeleted(key.bytes(), end);
         }
         next = end;
     }
@@ -120,7 +121,12 @@ final class FormerRecords {
             hasFailed |= isLost;
             data.trees().forget(partition);
         });
-        batch.tellAfter(() -> context.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
+    }
+
+    private void tellDeleted(byte[] from, byte[] to) {
+        data.replica()
+                .batch()
+                .tellAfter(() -> context.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
     }
 
     private void tellDeleted(StoredKey key) {
