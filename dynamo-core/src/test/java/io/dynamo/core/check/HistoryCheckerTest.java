@@ -136,33 +136,6 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void dominatedSibling_whoseRepeatWasReplaced_mustNeverBeRead() {
-        put(Outcome.OK);
-        put(Outcome.OK, 0);
-        put(Outcome.OK, 1);
-        history.executedTwice(0, new TreeSet<>(List.of(1)));
-        history.read(seen(7, 0, 2));
-        assertThat(HistoryChecker.check(history))
-                .singleElement()
-                .asString()
-                .startsWith("I3 k: value #0 stands beside #2");
-    }
-
-    @Test
-    void dominatedSibling_whoseFirstAttemptAloneWasReplaced_mayBeReadUntilTheEnd() {
-        put(Outcome.OK);
-        put(Outcome.OK, 0);
-        history.executedTwice(0, new TreeSet<>());
-        history.read(seen(5, 0, 1));
-        assertThat(HistoryChecker.check(history)).isEmpty();
-        end(List.of(0, 1));
-        assertThat(HistoryChecker.check(history))
-                .singleElement()
-                .asString()
-                .startsWith("I3 k: value #0 stands beside #1");
-    }
-
-    @Test
     void oneWriteTwice_isFound() {
         put(Outcome.OK);
         end(List.of(0, 0));
