@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -253,6 +254,26 @@ class GrowingIT {
             assertThat(run(four, "leave", "x")).contains("node 'x' is not a member");
             assertThat(run(four, "leave")).contains(AdminCommand.USAGE);
             assertThat(run(four, "plan", "members")).contains(AdminCommand.USAGE);
+        }
+    }
+
+    @Test
+    void members_areReplacedAndRemoved_fromTheCommandLine() {
+        try (Clusters three = Clusters.open(3)) {
+            DynamoNode a = three.cluster().node("a");
+            writeAll(a, "value");
+            CompletableFuture<String> replaced = CompletableFuture.supplyAsync(
+                    () -> run(three, "replace", "c", "d"), task -> new Thread(task).start());
+            Awaitility.await().atMost(SETTLED).until(() -> a.admin().members().phase() == Phase.COPYING);
+            try (DynamoNode d = join("d", three.seed("a"))) {
+                assertThat(replaced.join()).contains("d  127");
+                awaitMembers(d, "a", "b", "d");
+
+                three.cluster().kill("b");
+                assertThat(run(three, "remove", "b")).doesNotContain("b  127");
+                awaitMembers(d, "a", "d");
+                assertHasAll(d, "value");
+            }
         }
     }
 

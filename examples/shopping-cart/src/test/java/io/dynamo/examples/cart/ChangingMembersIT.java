@@ -129,11 +129,26 @@ class ChangingMembersIT {
         cluster.forget(id);
     }
 
+    /** Members accept the process that reaches them first, so the copy starts when they have a link to the original. */
     private static void startCopyOf(String id, Processes cluster) throws IOException {
         cluster.kill(id);
         RefusedNodeIT.copy(cluster.data(id), cluster.data("copy"));
+        awaitMissingAtTheOthers(cluster, id, 1);
         cluster.start(id);
+        awaitMissingAtTheOthers(cluster, id, 0);
         cluster.join("copy", id, "a");
+    }
+
+    private static void awaitMissingAtTheOthers(Processes cluster, String id, int count) {
+        Awaitility.await()
+                .atMost(ServiceProcess.PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.ids())
+                        .filteredOn(other -> !other.equals(id))
+                        .allSatisfy(other -> assertThat(cluster.client(other)
+                                        .get("/health")
+                                        .json()
+                                        .path("missing"))
+                                .hasSize(count)));
     }
 
     private static void assertMembers(Processes cluster, String asked, String... ids) {

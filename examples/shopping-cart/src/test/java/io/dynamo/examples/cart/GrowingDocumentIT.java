@@ -34,7 +34,7 @@ class GrowingDocumentIT {
         String document = PORT.matcher(Files.readString(REPOSITORY.resolve("docs/growing.md")))
                 .replaceAll(port -> "" + (first + Integer.parseInt(port.group(1)) - 1));
         Map<String, String> snippets = Snippets.of(document);
-        assertThat(snippets).containsOnlyKeys("two", "five", "quorum", "leave", "replace", "remove");
+        assertThat(snippets).containsOnlyKeys("two", "five", "quorum", "leave", "replace", "remove", "restart");
         Matcher command = COMMAND.matcher(document);
         assertThat(command.find()).isTrue();
 
