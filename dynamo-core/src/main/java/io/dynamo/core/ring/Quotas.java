@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /** Computes how many partitions each member gets: shares by largest remainder, and at least one each. */
 final class Quotas {
 
+    /** With N = 3, each of so many zones has a copy of everything, however many partitions its members get. */
+    private static final int FEW_ZONES = 3;
+
     private Quotas() {}
 
     static int[] of(List<RingMember> members, int partitions) {
@@ -51,7 +54,8 @@ final class Quotas {
 
     /**
      * Leaves each zone the partitions that it has, and divides these among its members. If a zone has too many or too few
-     * by a member's share, the quotas do not depend on zones.
+     * by a member's share, the quotas do not depend on zones. Few zones with equal parts may be off by two shares, so
+     * that a member of the smallest one can leave without moving copies in the others.
      *
      * @param zones the zone of the present owner, by partition
      * @param present how many partitions each member has
@@ -60,13 +64,17 @@ final class Quotas {
         int[] exact = of(members, zones.size(), present);
         int[] quotas = new int[exact.length];
         int divided = 0;
-        for (String zone : members.stream().map(RingMember::zone).distinct().toList()) {
+        List<String> names = members.stream().map(RingMember::zone).distinct().toList();
+        for (String zone : names) {
             int[] inZone = IntStream.range(0, exact.length)
                     .filter(member -> members.get(member).zone().equals(zone))
                     .toArray();
             int kept = Collections.frequency(zones, zone);
             int share = Arrays.stream(inZone).map(member -> exact[member]).sum();
-            if (kept < inZone.length || (Math.abs(kept - share) + 1) * members.size() > zones.size()) {
+            boolean isEqualPart =
+                    names.size() <= FEW_ZONES && Math.abs(kept - zones.size() / names.size()) <= inZone.length;
+            int sharesOffMax = isEqualPart ? 2 : 1;
+            if (kept < inZone.length || (Math.abs(kept - share) + 1) * members.size() > sharesOffMax * zones.size()) {
                 return exact;
             }
             int[] shares = of(

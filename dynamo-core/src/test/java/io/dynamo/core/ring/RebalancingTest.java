@@ -148,6 +148,37 @@ class RebalancingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void leave_ofAnyMemberOfAGrownCluster_copiesLittleMoreThanItHad(int zones) {
+        Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
+        for (int nodes = 4; nodes <= 16; nodes++) {
+            placement = Rebalancing.of(placement, inTurn(nodes, zones));
+            for (RingMember leaving : placement.members()) {
+                List<RingMember> rest = new ArrayList<>(placement.members());
+                rest.remove(leaving);
+                assertThat(copies(placement, Rebalancing.of(placement, rest)))
+                        .as("%s of %d nodes", leaving.id(), nodes)
+                        .isLessThanOrEqualTo((int) Math.ceil(1.2 * copiesOn(leaving, placement)));
+            }
+        }
+    }
+
+    @Test
+    void zoneThatOutgrowsTheOthers_takesPartitionsFromThem() {
+        Placement placement = Placement.of(inTurn(3, 3), PARTITIONS);
+        for (int nodes = 4; nodes <= 12; nodes++) {
+            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)));
+            assertThat(given(placement)[0]).as("%d nodes", nodes).isLessThanOrEqualTo(2 * PARTITIONS / nodes);
+        }
+    }
+
+    private static long copiesOn(RingMember member, Placement placement) {
+        return IntStream.range(0, placement.partitions())
+                .filter(partition -> owners(placement, partition).contains(member.id()))
+                .count();
+    }
+
     private static List<RingMember> inTurn(int nodes, int zones) {
         return Members.of(nodes, i -> 1, i -> "zone-" + i % zones);
     }
