@@ -15,6 +15,7 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class PartitionTrees implements CommitParticipant {
     private final StorageEngine engine;
     private final Predicate<StoredKey> isStaged;
     private final PerPartition<Partition> partitions = new PerPartition<>();
+    private final MessageDigest sha = Digest.sha256();
     private boolean isIndexed;
 
     private static final class Partition {
@@ -64,13 +66,13 @@ public final class PartitionTrees implements CommitParticipant {
         if (!isOwned) {
             return;
         }
-        Digest digest = after.digest(key);
+        Digest digest = after.digest(key, sha);
         if (digest.equals(Digest.NONE)) {
             batch.writes().delete(KeySpace.MERKLE, key.treeKey());
         } else {
             batch.writes().put(KeySpace.MERKLE, key.treeKey(), digest.bytes());
         }
-        Digest old = before.digest(key);
+        Digest old = before.digest(key, sha);
         batch.follow(hasFailed -> {
             if (hasFailed) {
                 // The engine may contain the old or the new record.

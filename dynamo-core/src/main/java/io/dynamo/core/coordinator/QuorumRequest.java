@@ -98,7 +98,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     int countedFallbacks(PreferenceList list) {
         int count = 0;
         for (ReplicaCall call : calls) {
-            count += list.contains(call.peer) && !isPrimaryIn(list, call) && counts(call) ? 1 : 0;
+            count += !isPrimaryIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
         }
         return count;
     }
@@ -136,7 +136,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (int i = 0; i < howMany; i++) {
             askNext();
         }
-        askOwners(lists.all().subList(1, lists.all().size()));
+        if (lists.all().size() > 1) {
+            askOwners(lists.all().subList(1, lists.all().size()));
+        }
         isAsking = false;
         evaluate();
     }

@@ -16,7 +16,6 @@ import io.dynamo.core.wire.PutReplicaRequest;
 import io.dynamo.core.wire.Rejection;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -99,9 +98,14 @@ final class ReadRequest extends QuorumRequest {
      */
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
-        return ReplicaPlan.of(list)
-                .sorted(Comparator.<Peer>comparingInt(peer -> !peer.isUp() ? 2 : isPrimary(peer) ? 0 : 1)
-                        .thenComparingLong(Peer::cost));
+        return ReplicaPlan.of(list).sorted((one, other) -> {
+            int byRole = Integer.compare(role(one), role(other));
+            return byRole != 0 ? byRole : Long.compare(one.cost(), other.cost());
+        });
+    }
+
+    private int role(Peer peer) {
+        return !peer.isUp() ? 2 : isPrimary(peer) ? 0 : 1;
     }
 
     /**

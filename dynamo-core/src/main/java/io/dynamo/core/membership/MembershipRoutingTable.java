@@ -20,6 +20,8 @@ final class MembershipRoutingTable implements RoutingTable {
     private final Peer @Nullable [] @Nullable [] moving;
     private final Quorums quorums;
     private final Quorums movingQuorums;
+    private final int[] ownRanks;
+    private final int replicasMin;
     private final int replicasMax;
 
     /**
@@ -37,6 +39,10 @@ final class MembershipRoutingTable implements RoutingTable {
         moving = others == null ? null : lists(others, peerById);
         quorums = new Quorums(settings, state.readers());
         movingQuorums = others == null ? quorums : new Quorums(settings, others);
+        ownRanks = Arrays.stream(lists)
+                .mapToInt(list -> RoutingTable.ownRank(list))
+                .toArray();
+        replicasMin = quorums.all().stream().mapToInt(StoreQuorum::n).min().orElseThrow();
         int n = Math.max(quorums.replicasMax(), movingQuorums.replicasMax());
         replicasMax = n;
         for (int partition = 0; moving != null && !state.changesN() && partition < lists.length; partition++) {
@@ -84,6 +90,16 @@ final class MembershipRoutingTable implements RoutingTable {
     @Override
     public StoreQuorum movingQuorum(String store) {
         return movingQuorums.of(store);
+    }
+
+    @Override
+    public int ownRank(int partition) {
+        return ownRanks[partition];
+    }
+
+    @Override
+    public int replicasMin() {
+        return replicasMin;
     }
 
     @Override

@@ -37,12 +37,19 @@ public record Digest(long high, long low) {
      * @return {@link #NONE} for an empty set
      */
     public static Digest of(byte[] key, VersionSet set) {
+        return of(key, set, sha256());
+    }
+
+    /** Does the same with a hash function from {@link #sha256}, which one thread at a time may use again and again. */
+    public static Digest of(byte[] key, VersionSet set, MessageDigest sha) {
         if (set.isEmpty()) {
             return NONE;
         }
-        MessageDigest sha = sha256();
-        sha.update(FORMAT);
-        sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length));
+        sha.reset();
+        sha.update(ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(FORMAT)
+                .putInt(key.length)
+                .array());
         sha.update(key);
         ByteBuffer hash = ByteBuffer.wrap(sha.digest(VersionSetCodec.encodeCausality(set)));
         return new Digest(hash.getLong(), hash.getLong());
@@ -71,7 +78,7 @@ public record Digest(long high, long low) {
     }
 
     /** Returns a clone: looking up the algorithm costs as much as the digest of a small record. */
-    private static MessageDigest sha256() {
+    public static MessageDigest sha256() {
         try {
             return (MessageDigest) SHA_256.clone();
         } catch (CloneNotSupportedException e) {

@@ -33,30 +33,29 @@ public final class ReplicaLookup implements OwnedKeys {
     @Override
     public boolean owns(StoredKey key) {
         RoutingTable table = routing.get();
+        if (isAsked(table, key.store(), key.partition())) {
+            return true;
+        }
         Peer[] moving = table.movingList(key.partition());
-        return isAsked(key.store(), key.partition())
-                || moving != null
-                        && hasSelf(moving, table.movingQuorum(key.store()).n());
+        return moving != null
+                && RoutingTable.ownRank(moving)
+                        < table.movingQuorum(key.store()).n();
     }
 
     /** Returns whether reads of a store ask this node as an owner. A next owner is not asked while it copies its data. */
     public boolean isAsked(String store, int partition) {
-        RoutingTable table = routing.get();
-        return hasSelf(table.preferenceList(partition), table.quorum(store).n());
+        return isAsked(routing.get(), store, partition);
+    }
+
+    /** Each write of a replica asks this about ten times, so the store is looked up only if its N matters. */
+    private static boolean isAsked(RoutingTable table, String store, int partition) {
+        int rank = table.ownRank(partition);
+        return rank < table.replicasMin() || rank < table.quorum(store).n();
     }
 
     /** Returns whether this node is on the preference list of a key. A node that joins or leaves is on none. */
     public boolean isListed(StoredKey key) {
-        return hasSelf(routing.get().preferenceList(key.partition()), Integer.MAX_VALUE);
-    }
-
-    private static boolean hasSelf(Peer[] list, int n) {
-        for (int rank = 0; rank < n && rank < list.length; rank++) {
-            if (list[rank].isSelf()) {
-                return true;
-            }
-        }
-        return false;
+        return routing.get().ownRank(key.partition()) < Integer.MAX_VALUE;
     }
 
     /**

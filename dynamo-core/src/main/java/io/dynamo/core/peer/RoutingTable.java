@@ -49,6 +49,26 @@ public interface RoutingTable {
         return quorum(store);
     }
 
+    /** Returns the place of this node in a preference list, from 0; {@link Integer#MAX_VALUE} if it is not on it. */
+    default int ownRank(int partition) {
+        return ownRank(preferenceList(partition));
+    }
+
+    /** Does the same for any list. */
+    static int ownRank(Peer[] list) {
+        for (int rank = 0; rank < list.length; rank++) {
+            if (list[rank].isSelf()) {
+                return rank;
+            }
+        }
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns a number of owners that every store has at least, if the cluster is large enough. */
+    default int replicasMin() {
+        return 1;
+    }
+
     /** Returns whether any partition moves: nothing may be purged then. */
     default boolean isMoving() {
         return false;

@@ -8,6 +8,7 @@ import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
+import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +64,14 @@ public final class StoredRecord {
 
     /** Returns the digest for the Merkle tree. */
     public Digest digest(StoredKey key) {
+        return digest(key, Digest.sha256());
+    }
+
+    /** Does the same with the caller's hash function. */
+    public Digest digest(StoredKey key, MessageDigest sha) {
         Digest known = digest;
         if (known == null) {
-            known = Digest.of(key.bytes(), set);
+            known = Digest.of(key.bytes(), set, sha);
             digest = known;
         }
         return known;

@@ -1,6 +1,9 @@
 package io.dynamo.core.storage;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ final class EntryArena {
     static final int LARGE = 4 << 10;
 
     private static final int HEADER = 2 * Integer.BYTES;
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int UNIT = 16;
     private static final int UNITS_BITS = 12;
     private static final int CHUNK_BYTES_MIN = 256;
@@ -127,7 +131,7 @@ final class EntryArena {
     }
 
     private static int readInt(byte[] chunk, int offset) {
-        return ByteBuffer.wrap(chunk).getInt(offset);
+        return (int) INT.get(chunk, offset);
     }
 
     // ---- writing

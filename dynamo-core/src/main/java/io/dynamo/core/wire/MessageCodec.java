@@ -165,8 +165,8 @@ final class MessageCodec {
                 .setKey(wrap(put.key()))
                 .setSet(wrap(put.set().encoding()))
                 .setSync(put.sync())
-                .setTimeoutMicros(put.timeoutMicros())
-                .addAllHintFor(put.hintFor());
+                .setTimeoutMicros(put.timeoutMicros());
+        put.hintFor().forEach(out::addHintFor);
         return out.setForgotten(entries(put.forgotten()));
     }
 

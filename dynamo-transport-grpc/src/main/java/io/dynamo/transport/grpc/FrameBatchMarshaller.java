@@ -20,6 +20,8 @@ final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBat
 
     /** Field 1, length-delimited. */
     private static final int TAG = 0x0A;
+    /** The tag, and a length as a varint. */
+    private static final int HEADER_BYTES_MAX = 6;
 
     private final int maxFrameBytes;
 
@@ -95,13 +97,17 @@ final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBat
 
         @Override
         public int drainTo(OutputStream out) throws IOException {
+            // gRPC does as much work for one byte as for many.
+            byte[] header = new byte[HEADER_BYTES_MAX];
+            header[0] = TAG;
             for (byte[] frame : batch.frames()) {
-                out.write(TAG);
+                int end = 1;
                 int length = frame.length;
                 for (; length >= 0x80; length >>>= 7) {
-                    out.write(length | 0x80);
+                    header[end++] = (byte) (length | 0x80);
                 }
-                out.write(length);
+                header[end++] = (byte) length;
+                out.write(header, 0, end);
                 out.write(frame);
             }
             return batch.encodedBytes();
