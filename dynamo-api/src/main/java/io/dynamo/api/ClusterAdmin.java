@@ -38,9 +38,10 @@ public interface ClusterAdmin {
      *
      * @param change the change
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally with an
-     *     {@link IllegalArgumentException} if the change is not possible, with an {@link IllegalStateException} if no
-     *     majority of the members agrees within 20 s, or with a {@link SecurityException} if the certificate of a remote client
-     *     does not allow changes
+     *     {@link IllegalArgumentException} if the change is not possible; with a {@link java.util.concurrent.CancellationException}
+     *     if it was aborted; with a {@link SecurityException} if the certificate of a remote client does not allow changes; or
+     *     with an {@link IllegalStateException} if its end is not known, as when no majority of the members agrees within 20 s. A
+     *     remote client tries each member for that long
      */
     CompletionStage<Membership> change(ClusterChange change);
 

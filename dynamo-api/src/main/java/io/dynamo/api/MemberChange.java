@@ -8,20 +8,34 @@ import java.util.Objects;
  * @param kind what happens
  * @param node the id of the node; empty for {@link Kind#ABORT}
  * @param successor the id of the node that takes its place; empty except for {@link Kind#REPLACE}
+ * @param weight {@code node.weight} of a node that joins, 1 to 1,000; else 1
+ * @param zone {@code node.zone} of a node that joins; else empty
  */
-public record MemberChange(Kind kind, String node, String successor) implements ClusterChange {
+public record MemberChange(Kind kind, String node, String successor, int weight, String zone) implements ClusterChange {
+
+    private static final int WEIGHT_MAX = 1_000;
 
     /**
-     * Refuses null.
+     * Refuses null, and a weight out of range.
      *
      * @param kind see the record
      * @param node see the record
      * @param successor see the record
+     * @param weight see the record
+     * @param zone see the record
      */
     public MemberChange {
         Objects.requireNonNull(kind, "kind");
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(successor, "successor");
+        Objects.requireNonNull(zone, "zone");
+        if (weight < 1 || weight > WEIGHT_MAX) {
+            throw new IllegalArgumentException("weight = " + weight + "; allowed: 1 to " + WEIGHT_MAX);
+        }
+    }
+
+    private MemberChange(Kind kind, String node, String successor) {
+        this(kind, node, successor, 1, "");
     }
 
     /** The kinds of changes. */
@@ -46,6 +60,18 @@ public record MemberChange(Kind kind, String node, String successor) implements 
      */
     public static MemberChange join(String node) {
         return new MemberChange(Kind.JOIN, node, "");
+    }
+
+    /**
+     * Creates the change in which a node with a weight and a zone joins, for a plan.
+     *
+     * @param node the id of the new node
+     * @param weight its {@code node.weight}, 1 to 1,000
+     * @param zone its {@code node.zone}; may be empty
+     * @return the change
+     */
+    public static MemberChange join(String node, int weight, String zone) {
+        return new MemberChange(Kind.JOIN, node, "", weight, zone);
     }
 
     /**

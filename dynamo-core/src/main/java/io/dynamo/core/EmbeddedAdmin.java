@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
         CompletableFuture<Membership> ended = new CompletableFuture<>();
         var unused = core.membership().change(state -> successor(state, change)).whenComplete((state, failure) -> {
             if (failure == null) {
-                awaitEnd(state.number(), ended);
+                awaitEnd(change, state.number(), ended);
             } else {
                 ended.completeExceptionally(failure);
             }
@@ -67,8 +68,12 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     /** Ends the waiting for changes. */
     void close() {
-        closed.completeExceptionally(new IllegalStateException(
-                "node " + core.id() + " is closed; the change may go on: see members() of another node"));
+        closed.completeExceptionally(unfinished("is closed"));
+    }
+
+    private IllegalStateException unfinished(String why) {
+        return new IllegalStateException(
+                "node " + core.id() + " " + why + "; the change may go on: see members() of another node");
     }
 
     private ClusterState successor(ClusterState state, ClusterChange change) {
@@ -101,7 +106,8 @@ final class EmbeddedAdmin implements ClusterAdmin {
         }
         return switch (change.kind()) {
             case JOIN ->
-                state.join(new ClusterState.Member(change.node(), ClusterState.NOWHERE, 1, "", Standing.JOINED));
+                state.join(new ClusterState.Member(
+                        change.node(), ClusterState.NOWHERE, change.weight(), change.zone(), Standing.JOINED));
             case LEAVE -> state.leave(change.node());
             case REMOVE -> state.remove(change.node());
             case REPLACE -> state.replace(change.node(), change.successor());
@@ -110,16 +116,47 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     /** Waits until no partition moves, and all members know it. */
-    private void awaitEnd(long number, CompletableFuture<Membership> ended) {
-        ClusterState state = core.membership().state();
+    private void awaitEnd(ClusterChange change, long number, CompletableFuture<Membership> ended) {
         if (core.health().problem().startsWith(ClusterState.REMOVED)) {
-            // This node has left: it stops before it uses the last state, in which it is no member.
-            ended.complete(shown(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state));
+            endWithoutThisNode(change, ended);
         } else if (core.membership().hasSettledSince(number)) {
-            ended.complete(shown(state));
+            Membership now = members();
+            if (hasTakenEffect(change, now)) {
+                ended.complete(now);
+            } else {
+                ended.completeExceptionally(new CancellationException(
+                        "the change was aborted, or overtaken by another one: see members()"));
+            }
         } else {
-            core.runtime().schedule(LOOK_NANOS, () -> awaitEnd(number, ended));
+            core.runtime().schedule(LOOK_NANOS, () -> awaitEnd(change, number, ended));
         }
+    }
+
+    /** A node stops before it uses a state in which it is no member, so it knows only the one before. */
+    private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
+        ClusterState state = core.membership().state();
+        Membership last = shown(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
+        if (!isMember(core.id(), last) && hasTakenEffect(change, last)) {
+            ended.complete(last);
+        } else {
+            ended.completeExceptionally(unfinished("was removed"));
+        }
+    }
+
+    private static boolean hasTakenEffect(ClusterChange change, Membership now) {
+        if (change instanceof StoreQuorum quorum) {
+            return now.quorum(quorum.store()).equals(quorum);
+        }
+        MemberChange asked = (MemberChange) change;
+        return switch (asked.kind()) {
+            case LEAVE -> !isMember(asked.node(), now);
+            case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
+            case JOIN, REMOVE, ABORT -> true;
+        };
+    }
+
+    private static boolean isMember(String id, Membership membership) {
+        return membership.members().stream().anyMatch(member -> member.id().equals(id));
     }
 
     private Membership shown(ClusterState state) {

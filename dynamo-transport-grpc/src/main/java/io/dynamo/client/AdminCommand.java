@@ -32,7 +32,8 @@ public final class AdminCommand {
     public static final String USAGE = """
         HOST:PORT COMMAND, with the address of any member and one of these commands:
           members             the members, and what moves now
-          add NEW             how a new node joins, and what would move
+          add NEW [WEIGHT [ZONE]]
+                              how a new node joins, and what would move
           leave ID            a member hands its partitions over; stop it when this has ended
           replace ID NEW      a new node takes over the partitions of a member; start it meanwhile
           remove ID           a member is dead; stop its process first
@@ -115,7 +116,11 @@ public final class AdminCommand {
         String last = words.get(words.size() - 1);
         return switch (words.get(0) + " " + words.size()) {
             case "members 1" -> client -> show(client.admin().members());
-            case "add 2" -> client -> add(client, seed, last);
+            case "add 2", "add 3", "add 4" -> {
+                int weight = words.size() > 2 ? number("WEIGHT", words.get(2)) : 1;
+                MemberChange join = MemberChange.join(words.get(1), weight, words.size() > 3 ? last : "");
+                yield client -> add(client, seed, join);
+            }
             case "plan 2", "plan 3", "plan 4", "plan 5", "plan 6" -> {
                 ClusterChange planned = change(words.subList(1, words.size()));
                 yield planned == null ? null : client -> show(client.admin().plan(planned));
@@ -141,15 +146,16 @@ public final class AdminCommand {
     }
 
     private static StoreQuorum quorum(String store, List<String> numbers) {
-        int[] counts = numbers.stream().mapToInt(AdminCommand::number).toArray();
+        int[] counts =
+                numbers.stream().mapToInt(text -> number("N, R or W", text)).toArray();
         return new StoreQuorum(store, counts[0], counts[1], counts[2]);
     }
 
-    private static int number(String text) {
+    private static int number(String name, String text) {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is given for N, R or W; allowed: a whole number", e);
+            throw new IllegalArgumentException("'" + text + "' is given for " + name + "; allowed: a whole number", e);
         }
     }
 
@@ -213,10 +219,12 @@ public final class AdminCommand {
         return copies;
     }
 
-    private int add(DynamoClient client, String seed, String id) {
-        Membership plan = client.admin().plan(MemberChange.join(id));
+    private int add(DynamoClient client, String seed, MemberChange join) {
+        Membership plan = client.admin().plan(join);
         out.println("Start the new node with the settings of the others, and these:");
-        out.println("  dynamo.node.id = " + id);
+        out.println("  dynamo.node.id = " + join.node());
+        out.println("  dynamo.node.weight = " + join.weight());
+        out.println("  dynamo.node.zone = \"" + join.zone() + "\"");
         out.println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
         return show(plan);
     }

@@ -20,6 +20,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -136,6 +137,9 @@ final class ErrorMapper {
         if (cause instanceof WriteIdException) {
             return Kind.KIND_WRITE_ID;
         }
+        if (cause instanceof CancellationException) {
+            return Kind.KIND_ABORTED;
+        }
         if (cause instanceof SecurityException) {
             return Kind.KIND_PERMISSION;
         }
@@ -172,6 +176,7 @@ final class ErrorMapper {
             case KIND_ARGUMENT, KIND_WRITE_ID -> Status.Code.INVALID_ARGUMENT;
             case KIND_CONTEXT, KIND_LIMIT, KIND_CLUSTER -> Status.Code.FAILED_PRECONDITION;
             case KIND_PERMISSION -> Status.Code.PERMISSION_DENIED;
+            case KIND_ABORTED -> Status.Code.ABORTED;
             case KIND_OVERLOADED -> Status.Code.RESOURCE_EXHAUSTED;
             case KIND_QUORUM, KIND_STORAGE, KIND_CLOSED ->
                 failure.getOutcome() == io.dynamo.client.proto.Outcome.OUTCOME_NOT_APPLIED
@@ -228,6 +233,7 @@ final class ErrorMapper {
         return switch (failure.getKind()) {
             case KIND_ARGUMENT -> new IllegalArgumentException(message);
             case KIND_PERMISSION -> new SecurityException(message);
+            case KIND_ABORTED -> new CancellationException(message);
             case KIND_WRITE_ID -> new WriteIdException(message);
             case KIND_CONTEXT -> new InvalidContextException(message);
             case KIND_LIMIT -> new LimitExceededException(message);

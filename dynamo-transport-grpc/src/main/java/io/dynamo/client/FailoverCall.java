@@ -204,7 +204,7 @@ final class FailoverCall<Q, A> {
     /** Returns whether to stop here, because another node would answer the same or should not get extra load. */
     private static boolean isFinal(Kind kind) {
         return switch (kind) {
-            case KIND_ARGUMENT, KIND_CONTEXT, KIND_LIMIT, KIND_OVERLOADED, KIND_PERMISSION -> true;
+            case KIND_ARGUMENT, KIND_CONTEXT, KIND_LIMIT, KIND_OVERLOADED, KIND_PERMISSION, KIND_ABORTED -> true;
             default -> false;
         };
     }

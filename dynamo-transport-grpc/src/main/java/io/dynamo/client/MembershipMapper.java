@@ -105,13 +105,16 @@ final class MembershipMapper {
                         })
                 .setNode(ofMember.node())
                 .setSuccessor(ofMember.successor())
+                .setWeight(ofMember.weight())
+                .setZone(ofMember.zone())
                 .build();
     }
 
     /** Returns the change that a client asks for; refuses kinds that this version does not know. */
     static ClusterChange change(ChangeRequest request) {
         return switch (request.getKind()) {
-            case KIND_JOIN -> MemberChange.join(request.getNode());
+            case KIND_JOIN ->
+                MemberChange.join(request.getNode(), request.hasWeight() ? request.getWeight() : 1, request.getZone());
             case KIND_LEAVE -> MemberChange.leave(request.getNode());
             case KIND_REMOVE -> MemberChange.remove(request.getNode());
             case KIND_REPLACE -> MemberChange.replace(request.getNode(), request.getSuccessor());

@@ -5,10 +5,12 @@ import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.StorageFailedException;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembersRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -60,15 +62,23 @@ final class RemoteAdmin implements ClusterAdmin {
                             if (failure == null) {
                                 return done;
                             }
-                            Throwable cause = RemoteAsyncStore.unwrap(failure);
-                            throw new CompletionException(
-                                    cause instanceof QuorumException
-                                            ? new IllegalStateException(
-                                                    "no node answers any more; the change may go on: see members()",
-                                                    cause)
-                                            : cause);
+                            throw new CompletionException(asEmbedded(RemoteAsyncStore.unwrap(failure)));
                         },
                         connection.callbacks());
+    }
+
+    /** Returns the failure that an embedded node reports for a change whose end it does not know. */
+    private static Throwable asEmbedded(Throwable failure) {
+        if (failure instanceof QuorumException silence) {
+            List<String> answers = silence.replicas().stream()
+                    .map(answer -> answer.node() + ": " + answer.detail())
+                    .toList();
+            return new IllegalStateException(
+                    "no node has confirmed the end; the change may go on: see members(); " + answers, failure);
+        }
+        return failure instanceof StorageFailedException
+                ? new IllegalStateException(failure.getMessage(), failure.getCause())
+                : failure;
     }
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {

@@ -3,6 +3,7 @@ package io.dynamo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -273,6 +275,44 @@ class GrowingIT {
                 assertThat(run(three, "remove", "b")).doesNotContain("b  127");
                 awaitMembers(d, "a", "d");
                 assertHasAll(d, "value");
+            }
+        }
+    }
+
+    /** The client must not take the failure for that of a node, and begin the change again through another one. */
+    @Test
+    void change_thatIsAbortedFromTheCommandLine_failsForItsCaller() {
+        try (Clusters three = Clusters.open(3);
+                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+            CompletableFuture<?> replaced =
+                    client.admin().change(MemberChange.replace("c", "d")).toCompletableFuture();
+            Awaitility.await()
+                    .atMost(SETTLED)
+                    .until(() -> client.admin().members().phase() == Phase.COPYING);
+
+            assertThat(run(three, "abort")).contains("c  127").doesNotContain("leaving");
+            assertThat(replaced)
+                    .failsWithin(SETTLED)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CancellationException.class);
+        }
+    }
+
+    @Test
+    void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
+        try (Clusters three = Clusters.open(3);
+                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+            assertThat(run(three, "add", "d", "2", "west")).contains("node.weight = 2", "node.zone = \"west\"");
+            assertThat(run(three, "add", "d", "0")).contains("weight = 0; allowed: 1 to 1000");
+            List<Move> planned =
+                    client.admin().plan(MemberChange.join("d", 2, "west")).moves();
+            // So that the join does not end.
+            three.cluster().kill("c");
+            try (DynamoNode d = join(
+                    "d", three.seed("a"), "node.weight", "2", "node.zone", "west", "cluster.ready-timeout", "3s")) {
+                assertThat(d.admin().members().moves())
+                        .extracting(Move::to)
+                        .isEqualTo(planned.stream().map(Move::to).toList());
             }
         }
     }

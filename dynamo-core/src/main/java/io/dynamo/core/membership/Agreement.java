@@ -48,6 +48,7 @@ final class Agreement {
     private @Nullable Proposal running;
     // The highest round that was heard of, for this or an earlier number.
     private long highestRound;
+    private long lastBallotNanos;
 
     /** What this node has promised and accepted for the successor with a number. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -111,10 +112,19 @@ final class Agreement {
         this.links = links;
         this.vote = Vote.parse(context.engine().get(KeySpace.META, KEY));
         this.highestRound = vote.promised();
+        this.lastBallotNanos = context.runtime().nanoTime();
     }
 
     boolean isRunning() {
         return running != null;
+    }
+
+    /** Returns the successor that this node has accepted, if its proposer has given up or died; else null. */
+    @Nullable
+    ClusterState abandoned(ClusterState present) {
+        boolean isOpen = vote.number() == present.number() + 1 && vote.accepted().length > 0;
+        boolean isQuiet = context.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
+        return isOpen && isQuiet ? ClusterStateCodec.decode(vote.accepted()) : null;
     }
 
     /**
@@ -183,6 +193,7 @@ final class Agreement {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;
         }
+        lastBallotNanos = context.runtime().nanoTime();
         Vote known = vote.number() == ballot.number() ? vote : new Vote(ballot.number(), 0, 0, NOTHING);
         highestRound = Math.max(highestRound, ballot.round());
         if (ballot.round() < known.promised()) {

@@ -166,7 +166,16 @@ final class ClusterStates {
         agreement.again(present);
         bringIntoUse();
         lead();
+        finishVote();
         tellFounder();
+    }
+
+    /** An accepted successor cannot be taken back. Left alone, it would take effect with the next change, maybe weeks later. */
+    private void finishVote() {
+        ClusterState abandoned = latest == present ? agreement.abandoned(present) : null;
+        if (abandoned != null) {
+            propose(present, abandoned);
+        }
     }
 
     /**
@@ -403,7 +412,7 @@ final class ClusterStates {
         return change(how, CHANGE_LIMIT_NANOS);
     }
 
-    /** Does the same once, for nodes that repeat their request: one that has died must not become a member later. */
+    /** Does the same once, for nodes that repeat their request: one that has died is not proposed again. */
     CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
         return change(how, 0);
     }
@@ -453,9 +462,11 @@ final class ClusterStates {
 
     private void again(UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {
         if (context.runtime().nanoTime() >= deadlineNanos) {
-            result.completeExceptionally(new IllegalStateException(
-                    "the cluster was not changed: no majority of " + present.voters() + " has agreed within "
-                            + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS) + " s, or another change is running"));
+            result.completeExceptionally(
+                    new IllegalStateException(
+                            "no majority of " + present.voters() + " has agreed within "
+                                    + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
+                                    + " s, or another change is running; if the vote had begun, the change may still take effect when a majority is back: see members()"));
             return;
         }
         // Two nodes that propose at the same time must not do so again and again.

@@ -97,6 +97,10 @@ public final class ClusterState {
             return new Member(id, address, weight, zone, other, directory);
         }
 
+        Member staying() {
+            return standing == Standing.LEAVING ? as(Standing.JOINED) : this;
+        }
+
         Member at(Address other) {
             return new Member(id, other, weight, zone, standing, directory);
         }
@@ -307,10 +311,14 @@ public final class ClusterState {
             // The command may be repeated, as its first answer can get lost.
             return this;
         }
-        if (joined().equals(List.of(id))) {
-            throw new IllegalArgumentException("node " + id + " is the last member: its data would be lost");
-        }
         List<Member> all = new ArrayList<>(members);
+        if (joined().equals(List.of(id))) {
+            if (standing == Standing.LEAVING || present().size() == 1) {
+                throw new IllegalArgumentException("node " + id + " is the last member: its data would be lost");
+            }
+            // Nobody is left to take over the partitions of the leaving members.
+            all.replaceAll(Member::staying);
+        }
         all.replaceAll(one -> one.id().equals(id) ? one.as(standing) : one);
         if (standing != Standing.REMOVED || !isSwitching()) {
             return change(ignored -> all);
@@ -355,9 +363,7 @@ public final class ClusterState {
         }
         return change(
                 all -> {
-                    all.replaceAll(one -> isOwner(one)
-                            ? one.standing() == Standing.LEAVING ? one.as(Standing.JOINED) : one
-                            : one.as(Standing.REMOVED));
+                    all.replaceAll(one -> isOwner(one) ? one.staying() : one.as(Standing.REMOVED));
                     return all;
                 },
                 owners.quorums());

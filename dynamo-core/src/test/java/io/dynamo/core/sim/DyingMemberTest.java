@@ -149,6 +149,20 @@ class DyingMemberTest extends GrowingCluster {
         successorsDieWhileReadsMove("c", "d");
     }
 
+    @Test
+    void onlyMember_stays_ifItsSuccessorDiesWhileReadsMove() {
+        open(1, 1);
+        write("old");
+        change("a", state -> state.replace("a", "b"));
+        cluster.join();
+        cluster.runUntil(() -> cluster.members().latest().phase() == Phase.SWITCHING, LIMIT);
+        cluster.wipe("b");
+        change("a", state -> state.remove("b"));
+        awaitSettled();
+        assertThat(cluster.members().latest().present()).containsExactly("a");
+        assertHas("old");
+    }
+
     private void successorsDieWhileReadsMove(String... leaving) {
         write("old");
         List<String> dying = new ArrayList<>();

@@ -67,7 +67,7 @@ abstract class GrowingCluster {
                 + " refused, " + load.wrong.size() + " wrong, " + load.missed
                 + " written to a fallback and not seen at once");
         assertThat(load.wrong).as(what).isEmpty();
-        assertThat(load.failed).as(what).hasSizeLessThanOrEqualTo(load.operations / 1_000);
+        assertThat(load.failed).as(what).hasSizeLessThanOrEqualTo(load.operations / 1_000 - load.missed);
     }
 
     void change(String through, UnaryOperator<ClusterState> how) {
@@ -125,8 +125,12 @@ abstract class GrowingCluster {
 
     /** Writes a value to as many keys, whose names begin with it. */
     void write(String value) {
+        write("a", value);
+    }
+
+    void write(String through, String value) {
         for (int key = 0; key < KEYS; key++) {
-            cluster.await(notes("a").put(value + key, value, Context.none()), LIMIT);
+            cluster.await(notes(through).put(value + key, value, Context.none()), LIMIT);
         }
     }
 

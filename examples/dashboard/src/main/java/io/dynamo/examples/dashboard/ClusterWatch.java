@@ -134,7 +134,7 @@ final class ClusterWatch implements AutoCloseable {
                 .ifPresent(why -> {
                     Throwable cause = why.getCause() == null ? why : why.getCause();
                     throw new Problem.ProblemException(
-                            Problem.of(503, "Not changed", String.valueOf(cause.getMessage())));
+                            Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage())));
                 });
         boolean isDone = change.isDone() || ask(isUsed::getAsBoolean).orElse(false);
         if (isDone) {

@@ -177,7 +177,7 @@ final class MembersApi implements AutoCloseable {
         watch.await(() -> answer.isDone() || isDeparting(id), AGREEMENT_LIMIT);
         if (!isDeparting(id)) {
             throw new IllegalStateException(
-                    "the other nodes have not agreed",
+                    "the other nodes have not agreed so far",
                     answer.handle((now, why) -> why).getNow(null));
         }
         watch.await(() -> members(id).phase() == Phase.STABLE && member(id).isEmpty(), NO_LIMIT);
