@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,12 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests changes of members one by one, and ones that go wrong or meet, on real processes and under load. After each step,
- * every node finds every acknowledged write.
+ * every node finds every acknowledged write, and no read in between is old. {@code -Dgrowing.members=12} grows further.
  */
-@Timeout(600)
+@Timeout(1_200)
 class ChangingMembersIT {
 
     private static final String REMOVED = "removed from the cluster: node ";
+    private static final int MEMBERS_MAX = Integer.getInteger("growing.members", 5);
 
     @TempDir
     private Path directory;
@@ -37,10 +40,10 @@ class ChangingMembersIT {
     void changes_oneByOne_abortedOrAtOnce_loseNothing_andNodesThatMustNotReturnAreRefused() throws Exception {
         try (Processes cluster = new Processes(1, directory, "-Ddynamo.request.timeout=5s");
                 DynamoClient one = DynamoClient.connect(cluster.address("a"));
-                SteadyAdds adds = new SteadyAdds(cluster, Duration.ofMillis(20))) {
+                SteadyAdds adds = new SteadyAdds(cluster, Duration.ofMillis(50));
+                MixedLoad mixed = new MixedLoad(one)) {
             adds.through("a");
-            growToFive(cluster, adds);
-            leave(cluster, "e", "d");
+            growAndShrinkToThree(cluster, adds);
             adds.through("c");
             Store<String> notes = one.store("notes", Codec.utf8(), Reconciler.siblings());
             notes.put("deleted while b is away", "old", Context.none());
@@ -49,13 +52,7 @@ class ChangingMembersIT {
             assertMembers(cluster, "c", "a", "b", "c");
             adds.assertNothingIsLost("a join is aborted");
 
-            CompletionStage<?> left = one.admin().change(MemberChange.leave("b"));
-            cluster.join("g", "g", "c");
-            cluster.awaitReady("g");
-            left.toCompletableFuture().join();
-            cluster.forget("b");
-            assertMembers(cluster, "a", "a", "c", "g");
-            assertMembers(cluster, "c", "a", "c", "g");
+            leaveDuringAJoin(cluster, one.admin());
             adds.assertNothingIsLost("one leaves while another one joins");
 
             notes.delete(
@@ -66,12 +63,8 @@ class ChangingMembersIT {
             assertThat(notes.get("deleted while b is away").value()).isEmpty();
             adds.assertNothingIsLost("a removed node starts on its old data");
 
-            CompletionStage<?> replaced = one.admin().change(MemberChange.replace("g", "h"));
-            cluster.join("h", "h", "a");
-            cluster.awaitReady("h");
-            replaced.toCompletableFuture().join();
+            replace(cluster, "h", one.admin().change(MemberChange.replace("g", "h")));
             cluster.forget("g");
-            assertMembers(cluster, "a", "a", "c", "h");
             adds.assertNothingIsLost("a node takes the place of another one");
 
             startCopyOf("h", cluster);
@@ -81,20 +74,58 @@ class ChangingMembersIT {
 
             cluster.kill("copy");
             cluster.forget("h");
-            one.admin().change(MemberChange.remove("h")).toCompletableFuture().join();
-            assertMembers(cluster, "a", "a", "c");
-            adds.assertNothingIsLost("a dead node is removed");
-            adds.assertHardlyAnyRefused();
+            CompletionStage<?> replaced = one.admin().change(MemberChange.replace("h", "i"));
+            awaitMember(one.admin(), member -> member.id().equals("i"));
+            replace(cluster, "i", one.admin().change(MemberChange.remove("h")).runAfterBoth(replaced, () -> {}));
+            adds.assertNothingIsLost("a dead node is replaced");
 
-            leave(cluster, "c");
+            cluster.restartOneByOne();
+            adds.assertNothingIsLost("all restart, one after the other");
+
+            adds.stopThrough("c");
+            leave(cluster, "i", "c");
             adds.assertNothingIsLost("one process is left");
+            adds.assertHardlyAnyRefused();
+            mixed.assertAllWasRight();
         }
     }
 
-    private static void growToFive(Processes cluster, SteadyAdds adds) {
-        join(cluster, "b", "c", "d", "e");
-        assertMembers(cluster, "a", "a", "b", "c", "d", "e");
-        adds.assertNothingIsLost("from one process to five");
+    private static void growAndShrinkToThree(Processes cluster, SteadyAdds adds) {
+        String[] more = IntStream.rangeClosed(4, MEMBERS_MAX)
+                .mapToObj(number -> "n" + number)
+                .toArray(String[]::new);
+        join(cluster, "b", "c");
+        join(cluster, more);
+        assertMembers(cluster, "a", cluster.ids().stream().sorted().toArray(String[]::new));
+        adds.assertNothingIsLost("from one process to " + MEMBERS_MAX);
+        leave(cluster, more);
+    }
+
+    /** No change ends while a member is down, so the two are sure to overlap. */
+    private static void leaveDuringAJoin(Processes cluster, ClusterAdmin admin) {
+        cluster.kill("b");
+        CompletionStage<?> left = admin.change(MemberChange.leave("b"));
+        awaitMember(admin, Member::isLeaving);
+        cluster.join("g", "g", "c");
+        awaitMember(admin, member -> member.id().equals("g"));
+        cluster.launch("b");
+        cluster.awaitReady("g");
+        left.toCompletableFuture().join();
+        cluster.forget("b");
+        assertMembers(cluster, "a", "a", "c", "g");
+        assertMembers(cluster, "c", "a", "c", "g");
+    }
+
+    private static void replace(Processes cluster, String successor, CompletionStage<?> change) {
+        join(cluster, successor);
+        change.toCompletableFuture().join();
+        assertMembers(cluster, "a", "a", "c", successor);
+    }
+
+    private static void awaitMember(ClusterAdmin admin, Predicate<Member> wanted) {
+        Awaitility.await()
+                .atMost(ServiceProcess.PATIENCE)
+                .until(() -> admin.members().members().stream().anyMatch(wanted));
     }
 
     private static void join(Processes cluster, String... ids) {

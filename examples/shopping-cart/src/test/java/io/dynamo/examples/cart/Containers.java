@@ -108,7 +108,11 @@ final class Containers implements RunningNodes, AutoCloseable {
         Stream.of(ids).parallel().forEach(id -> {
             Node node = new Node(id);
             node.start();
-            clients.put(id, new RestClient(node.getMappedPort(HTTP_PORT)));
+            RestClient client = new RestClient(node.getMappedPort(HTTP_PORT));
+            Awaitility.await("serving")
+                    .atMost(ServiceProcess.PATIENCE)
+                    .until(() -> client.get("/health/serving").status() == 200);
+            clients.put(id, client);
             running.put(id, node);
         });
         awaitReady();
@@ -137,9 +141,10 @@ final class Containers implements RunningNodes, AutoCloseable {
 
     /** As {@code docker stop} and {@code docker rm}. gRPC has not logged each attempt to reach a lost node. */
     void stop(String id) {
-        docker.stopContainerCmd(container(id)).exec();
-        assertThat(running.get(id).getLogs()).as("log of " + id).doesNotContain("ManagedChannelImpl");
-        kill(id);
+        Node node = running.remove(id);
+        docker.stopContainerCmd(node.getContainerId()).exec();
+        assertThat(node.getLogs()).as("log of " + id).doesNotContain("ManagedChannelImpl");
+        node.stop();
     }
 
     void pause(String id) {

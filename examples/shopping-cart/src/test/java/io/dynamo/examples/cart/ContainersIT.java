@@ -32,6 +32,7 @@ class ContainersIT {
             adds.awaitMoreThrough("e");
             adds.assertNothingIsLost("four nodes join the first");
 
+            adds.stopThrough("e");
             cluster.leave("e");
             cluster.start("f");
             adds.through("f");

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 
 /** Runs a cluster of processes on free ports, with gRPC and RocksDB. It begins with up to 26 members. */
 final class Processes implements RunningNodes, AutoCloseable {
@@ -119,6 +120,18 @@ final class Processes implements RunningNodes, AutoCloseable {
     void forget(String id) {
         ids.remove(id);
         kill(id);
+    }
+
+    /** A rolling restart, as docs/growing.md describes it. */
+    void restartOneByOne() {
+        for (String id : List.copyOf(ids)) {
+            ids.remove(id);
+            processes.get(id).stop();
+            start(id);
+            Awaitility.await("ready")
+                    .atMost(ServiceProcess.PATIENCE)
+                    .until(() -> client(id).get("/health").status() == 200);
+        }
     }
 
     void stopAll() {

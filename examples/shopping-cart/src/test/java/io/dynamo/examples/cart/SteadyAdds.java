@@ -31,7 +31,7 @@ final class SteadyAdds implements AutoCloseable {
     private final Map<String, Set<String>> acknowledged = new ConcurrentSkipListMap<>();
     private final List<Thread> clients = new ArrayList<>();
     private final Queue<String> refused = new ConcurrentLinkedQueue<>();
-    private volatile boolean isOver;
+    private final Set<String> used = new ConcurrentSkipListSet<>();
     private long stepNanos = System.nanoTime();
 
     /** Each client waits for a while after each item. */
@@ -40,28 +40,46 @@ final class SteadyAdds implements AutoCloseable {
         this.pause = pause;
     }
 
-    /** Starts a client of a node. It goes on when the node is down, and when it returns. */
+    /** Starts a client of a node. It waits while the node is down. */
     void through(String id) {
         acknowledged.put(id, new ConcurrentSkipListSet<>());
+        used.add(id);
         Thread client = new Thread(() -> addUntilOver(id), "client-" + id);
         clients.add(client);
         client.start();
     }
 
+    /** Ends the client of a node that is to leave: it will refuse all requests. */
+    void stopThrough(String id) {
+        used.remove(id);
+    }
+
     private void addUntilOver(String id) {
-        for (int i = 0; !isOver; i++) {
-            String sku = id + "-" + i;
-            try {
-                Answer answer = cluster.client(id).add(cart(i % CARTS), id, sku, 1);
-                if (answer.status() == 200) {
-                    acknowledged.get(id).add(sku);
-                } else {
-                    refused.add(sku + ": " + answer.json());
-                }
-            } catch (UncheckedIOException e) {
-                // The node is down: nobody has promised anything.
+        for (int i = 0; used.contains(id); i++) {
+            if (cluster.ids().contains(id)) {
+                add(id, cart(i % CARTS), id + "-" + i);
             }
             LockSupport.parkNanos(pause.toNanos());
+        }
+    }
+
+    private void add(String id, String cart, String sku) {
+        try {
+            Answer answer = cluster.client(id).add(cart, id, sku, 1);
+            if (answer.status() == 200) {
+                acknowledged.get(id).add(sku);
+            } else {
+                refusedBy(id, sku + ": " + answer.json());
+            }
+        } catch (UncheckedIOException e) {
+            refusedBy(id, sku + ": " + e);
+        }
+    }
+
+    /** A node that the test has stopped meanwhile has promised nothing. */
+    private void refusedBy(String id, String what) {
+        if (cluster.ids().contains(id)) {
+            refused.add(what);
         }
     }
 
@@ -85,7 +103,12 @@ final class SteadyAdds implements AutoCloseable {
                         .allSatisfy(id -> assertThat(itemsThrough(id)).containsAll(expected)));
         long now = System.nanoTime();
         System.out.printf(
-                Locale.ROOT, "%s: %.1f s, %d writes, 0 lost%n", step, (now - stepNanos) / 1e9, expected.size());
+                Locale.ROOT,
+                "%s: %.1f s, %d writes, %d refused, 0 lost%n",
+                step,
+                (now - stepNanos) / 1e9,
+                expected.size(),
+                refused.size());
         stepNanos = now;
     }
 
@@ -109,7 +132,7 @@ final class SteadyAdds implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        isOver = true;
+        used.clear();
         for (Thread client : clients) {
             client.join();
         }
