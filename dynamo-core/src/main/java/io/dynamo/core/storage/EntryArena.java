@@ -1,9 +1,6 @@
 package io.dynamo.core.storage;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +20,6 @@ final class EntryArena {
     static final int LARGE = 4 << 10;
 
     private static final int HEADER = 2 * Integer.BYTES;
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final int UNIT = 16;
     private static final int UNITS_BITS = 12;
     private static final int CHUNK_BYTES_MIN = 256;
@@ -131,7 +127,11 @@ final class EntryArena {
     }
 
     private static int readInt(byte[] chunk, int offset) {
-        return (int) INT.get(chunk, offset);
+        // A ByteBuffer would be garbage of each look-up, and Lincheck cannot follow a VarHandle into an array of bytes.
+        return chunk[offset] << 24
+                | (chunk[offset + 1] & 0xff) << 16
+                | (chunk[offset + 2] & 0xff) << 8
+                | chunk[offset + 3] & 0xff;
     }
 
     // ---- writing
