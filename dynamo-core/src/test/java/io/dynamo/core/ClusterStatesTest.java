@@ -6,6 +6,7 @@ import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.wire.Ballot;
 import io.dynamo.core.wire.ClusterStateMessage;
 import io.dynamo.core.wire.GossipMessage;
 import io.dynamo.spi.Address;
@@ -48,7 +49,9 @@ class ClusterStatesTest {
         for (String beginner : List.of("a", "c")) {
             try (TestCluster cluster = TestCluster.of(3)) {
                 Address address = state(cluster, "a").members().get(0).address();
-                cluster.network.lose(message -> message.is(ClusterStateMessage.class));
+                // It misses the vote as well, or it would finish that by itself.
+                cluster.network.lose(message -> message.is(ClusterStateMessage.class)
+                        || message.is(Ballot.class) && message.to().equals("c"));
                 cluster.core("a").membership().change(present -> present.moved("a", address));
                 cluster.time.run(TestCluster.SECOND.multipliedBy(5));
                 assertThat(state(cluster, "a").number()).isEqualTo(1);
