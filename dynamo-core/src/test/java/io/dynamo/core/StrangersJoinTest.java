@@ -83,7 +83,7 @@ class StrangersJoinTest {
                 new byte[16]);
         CompletableFuture<ClusterState> joined = joining.start();
         Member self = new Member("x", address, 1, "", Standing.JOINED);
-        byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16));
+        byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16, 3));
 
         joining.receive(Frame.of(new byte[] {1, 2, 3}));
         joining.receive(new MessageFrame(

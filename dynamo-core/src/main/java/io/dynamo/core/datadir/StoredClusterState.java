@@ -85,7 +85,8 @@ public final class StoredClusterState {
         List<Member> members = settings.cluster().members().stream()
                 .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
                 .toList();
-        return ClusterState.first(members, settings.cluster().partitions());
+        return ClusterState.first(
+                members, settings.cluster().partitions(), settings.store("").n());
     }
 
     /** Adds the state to a batch. */

@@ -41,6 +41,7 @@ public final class ClusterState {
     public static final Address NOWHERE = new Address("nowhere", 0);
 
     private final int origin;
+    private final int firstN;
     private final long number;
     private final Phase phase;
     private final List<Member> members;
@@ -111,8 +112,15 @@ public final class ClusterState {
     }
 
     ClusterState(
-            int origin, long number, Phase phase, List<Member> members, Placement owners, @Nullable Placement next) {
+            int origin,
+            int firstN,
+            long number,
+            Phase phase,
+            List<Member> members,
+            Placement owners,
+            @Nullable Placement next) {
         this.origin = origin;
+        this.firstN = firstN;
         this.number = number;
         this.phase = phase;
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
@@ -120,16 +128,10 @@ public final class ClusterState {
         this.next = next;
     }
 
-    /**
-     * Creates the first state of a cluster. All nodes with the same configuration create the same one.
-     *
-     * @param members the configured members
-     * @param partitions the number of partitions, Q
-     * @return state 0
-     */
-    public static ClusterState first(List<Member> members, int partitions) {
+    /** Creates state 0 from the configured members, Q and default N. All nodes of a cluster create the same one. */
+    public static ClusterState first(List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
-        return new ClusterState(0, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+        return new ClusterState(0, n, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 
     /** Returns the number of changes of state since the first one. */
@@ -197,10 +199,9 @@ public final class ClusterState {
      * @param n returns the largest N of a store in a placement
      */
     public BitSet ownedBy(String id, ToIntFunction<Placement> n) {
-        BitSet owned = new BitSet();
-        addOwned(owned, owners, id, n.applyAsInt(owners));
+        BitSet owned = owners.storedBy(id, n.applyAsInt(owners));
         if (next != null) {
-            addOwned(owned, next, id, n.applyAsInt(next));
+            owned.or(next.storedBy(id, n.applyAsInt(next)));
         }
         return owned;
     }
@@ -208,17 +209,6 @@ public final class ClusterState {
     /** Returns whether the next owners of some store are more or fewer than the present ones. */
     public boolean changesN() {
         return next != null && !next.hasSameN(owners);
-    }
-
-    private static void addOwned(BitSet owned, Placement placement, String id, int n) {
-        for (int partition = 0; partition < placement.partitions(); partition++) {
-            int[] list = placement.preferenceList(partition);
-            for (int rank = 0; rank < Math.min(n, list.length); rank++) {
-                if (placement.members().get(list[rank]).id().equals(id)) {
-                    owned.set(partition);
-                }
-            }
-        }
     }
 
     /** Returns a digest of the present and the next owners. Nodes with different ones refuse each other's requests. */
@@ -323,7 +313,8 @@ public final class ClusterState {
         if (standing != Standing.REMOVED || !isSwitching()) {
             return change(ignored -> all);
         }
-        Phase then = phase == Phase.COPYING || gains(id) ? Phase.COPYING : phase;
+        // Without a member that gets partitions, the present owners have more data than the next ones.
+        Phase then = phase == Phase.COPYING || latest().givesTo(id, owners) ? Phase.COPYING : phase;
         return with(number + 1, then, all, owners, next);
     }
 
@@ -336,11 +327,6 @@ public final class ClusterState {
     private boolean isTurningBack() {
         List<String> alive = present();
         return phase == Phase.COPYING && latest().members().stream().anyMatch(owner -> !alive.contains(owner.id()));
-    }
-
-    /** Returns whether a member gets partitions. Without it, the present owners have more data than the next ones. */
-    private boolean gains(String id) {
-        return latest().share(id) > owners.share(id);
     }
 
     /** Returns the successor in which another address of a member is known. */
@@ -408,16 +394,20 @@ public final class ClusterState {
         return origin;
     }
 
+    /** Returns the default N of state 0. Changes move the fewest copies for it, or for the one that has replaced it. */
+    int firstN() {
+        return firstN;
+    }
+
     private ClusterState with(
             long newNumber, Phase newPhase, List<Member> all, Placement present, @Nullable Placement then) {
-        return new ClusterState(origin == 0 ? origin(members) : origin, newNumber, newPhase, all, present, then);
+        return new ClusterState(
+                origin == 0 ? origin(members) : origin, firstN, newNumber, newPhase, all, present, then);
     }
 
     private static int origin(List<Member> first) {
-        return first.stream()
-                .map(member -> member.id() + '@' + member.address())
-                .toList()
-                .hashCode();
+        Stream<String> names = first.stream().map(member -> member.id() + '@' + member.address());
+        return names.toList().hashCode();
     }
 
     /** Returns whether members have changed, and a node was the only one before: all others have joined. */
@@ -456,7 +446,7 @@ public final class ClusterState {
                 .map(Member::onRing)
                 .sorted(Comparator.comparing(RingMember::id))
                 .toList();
-        Placement then = Rebalancing.of(owners, to).with(quorums);
+        Placement then = Rebalancing.of(owners, to, owners.defaultN(firstN)).with(quorums);
         return then.digest() == owners.digest()
                 ? with(number + 1, Phase.STABLE, withoutLeaving(all), then, null)
                 : with(number + 1, Phase.COPYING, all, owners, then);

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
 public final class ClusterStateCodec {
 
-    private static final byte FORMAT = 4;
+    private static final byte FORMAT = 5;
+    private static final byte FORMAT_WITHOUT_N = 4;
+    private static final int USUAL_N = 3;
     // The index in these lists is the number on disk: append, never reorder.
     private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.COPYING, Phase.SWITCHING);
     private static final List<Standing> STANDINGS = List.of(Standing.JOINED, Standing.LEAVING, Standing.REMOVED);
@@ -37,6 +39,7 @@ public final class ClusterStateCodec {
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeByte(FORMAT);
             out.writeInt(state.origin());
+            out.writeInt(state.firstN());
             out.writeLong(state.number());
             out.writeByte(PHASES.indexOf(state.phase()));
             out.writeShort(state.members().size());
@@ -89,7 +92,8 @@ public final class ClusterStateCodec {
         try {
             int end = bytes.length - CHECKSUM_BYTES;
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-            if (end < 1 || in.readByte() != FORMAT) {
+            byte format = end < 1 ? 0 : in.readByte();
+            if (format != FORMAT && format != FORMAT_WITHOUT_N) {
                 throw new IllegalArgumentException("unknown format");
             }
             if (new DataInputStream(new ByteArrayInputStream(bytes, end, CHECKSUM_BYTES)).readLong()
@@ -97,6 +101,7 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("wrong checksum");
             }
             int origin = in.readInt();
+            int n = format == FORMAT ? atMost(in.readInt(), Integer.MAX_VALUE) : USUAL_N;
             long number = in.readLong();
             Phase phase = PHASES.get(in.readByte());
             List<Member> members = new ArrayList<>();
@@ -114,7 +119,7 @@ public final class ClusterStateCodec {
             if (owners == null) {
                 throw new IllegalArgumentException("no owners");
             }
-            return new ClusterState(origin, number, phase, members, owners, read(in, members, partitions));
+            return new ClusterState(origin, n, number, phase, members, owners, read(in, members, partitions));
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }

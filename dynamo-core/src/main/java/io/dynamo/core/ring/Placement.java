@@ -7,12 +7,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The first owner and the preference list of each partition (Dynamo §4.3). Immutable; every node computes the same placement
@@ -52,10 +54,7 @@ public final class Placement {
     public static Placement of(List<RingMember> members, int partitions) {
         List<RingMember> sorted =
                 members.stream().sorted(Comparator.comparing(RingMember::id)).toList();
-        if (sorted.isEmpty() || sorted.size() > partitions) {
-            throw new IllegalArgumentException(sorted.size() + " members on " + partitions
-                    + " partitions; there must be at least one member, and a partition for each");
-        }
+        checkCount(sorted.size(), partitions);
         checkIds(sorted);
         return new Placement(sorted, PartitionAssignment.deal(sorted, partitions), List.of());
     }
@@ -79,6 +78,13 @@ public final class Placement {
         return new Placement(List.copyOf(members), owners.clone(), List.of());
     }
 
+    static void checkCount(int members, int partitions) {
+        if (members == 0 || members > partitions) {
+            throw new IllegalArgumentException(members + " members on " + partitions
+                    + " partitions; there must be at least one member, and a partition for each");
+        }
+    }
+
     private static void checkIds(List<RingMember> sorted) {
         for (int i = 1; i < sorted.size(); i++) {
             int order = sorted.get(i - 1).id().compareTo(sorted.get(i).id());
@@ -99,6 +105,15 @@ public final class Placement {
     /** Returns N, R and W of the stores for which they were changed on the running cluster, sorted by name. */
     public List<StoreQuorum> quorums() {
         return quorums;
+    }
+
+    /** Returns the N of stores without one of their own: the configured one, unless it was changed. */
+    int defaultN(int configured) {
+        return quorums.stream()
+                .filter(quorum -> quorum.store().isEmpty())
+                .mapToInt(StoreQuorum::n)
+                .findFirst()
+                .orElse(configured);
     }
 
     /** Returns whether each store has as many replicas as in another placement. */
@@ -140,11 +155,36 @@ public final class Placement {
         return owners[partition];
     }
 
-    /** Returns the number of partitions of which a node is the owner. */
-    long share(String id) {
-        return Arrays.stream(owners)
-                .filter(owner -> members.get(owner).id().equals(id))
-                .count();
+    /** Returns the partitions that a node stores if each has n replicas. */
+    BitSet storedBy(String id, int n) {
+        BitSet stored = new BitSet();
+        for (int partition = 0; partition < lists.length; partition++) {
+            for (int rank = 0; rank < Math.min(n, lists[partition].length); rank++) {
+                if (members.get(lists[partition][rank]).id().equals(id)) {
+                    stored.set(partition);
+                }
+            }
+        }
+        return stored;
+    }
+
+    /** Returns how many partitions each member stores if each partition has n replicas. */
+    int[] copies(int n) {
+        int[] copies = new int[members.size()];
+        for (int[] list : lists) {
+            Arrays.stream(list).limit(n).forEach(member -> copies[member]++);
+        }
+        return copies;
+    }
+
+    /** Returns whether a node is the owner of a partition that has another owner in an earlier placement. */
+    boolean givesTo(String id, Placement earlier) {
+        return IntStream.range(0, owners.length)
+                .anyMatch(partition -> isOwner(id, partition) && !earlier.isOwner(id, partition));
+    }
+
+    private boolean isOwner(String id, int partition) {
+        return members.get(owners[partition]).id().equals(id);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.dynamo.core.ring;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -9,21 +8,25 @@ import java.util.stream.IntStream;
 /** Computes how many partitions each member gets: shares by largest remainder, and at least one each. */
 final class Quotas {
 
-    /** With N = 3, each of so many zones has a copy of everything, however many partitions its members get. */
-    private static final int FEW_ZONES = 3;
+    /**
+     * What a member has before a change.
+     *
+     * @param weight its weight
+     * @param partitions those that it owns
+     * @param surplus its copies beyond N for each of these
+     */
+    private record Claim(int weight, int partitions, int surplus) {}
 
     private Quotas() {}
 
     static int[] of(List<RingMember> members, int partitions) {
-        return of(members, partitions, new int[members.size()]);
+        return divide(
+                members.stream().map(member -> new Claim(member.weight(), 0, 0)).toList(), partitions);
     }
 
-    /**
-     * Computes the quotas of members that have partitions already. If several have the same claim to one more, the one
-     * that has it keeps it.
-     */
-    static int[] of(List<RingMember> members, int partitions, int[] present) {
-        long total = members.stream().mapToLong(RingMember::weight).sum();
+    /** If several members have the same claim to one more, one that has it keeps it: the one with the fewest copies. */
+    private static int[] divide(List<Claim> members, int partitions) {
+        long total = members.stream().mapToLong(Claim::weight).sum();
         int[] quotas = new int[members.size()];
         long[] remainders = new long[members.size()];
         int left = partitions;
@@ -34,7 +37,8 @@ final class Quotas {
             left -= quotas[i];
         }
         Comparator<Integer> byClaim = Comparator.<Integer>comparingLong(i -> remainders[i])
-                .thenComparingInt(i -> Integer.signum(present[i] - quotas[i]));
+                .thenComparingInt(i -> Integer.signum(members.get(i).partitions() - quotas[i]))
+                .thenComparingInt(i -> -members.get(i).surplus());
         for (; left > 0; left--) {
             int most = IntStream.range(0, quotas.length).boxed().max(byClaim).orElseThrow();
             quotas[most]++;
@@ -53,39 +57,64 @@ final class Quotas {
     }
 
     /**
-     * Leaves each zone the partitions that it has, and divides these among its members. If a zone has too many or too few
-     * by a member's share, the quotas do not depend on zones. Few zones with equal parts may be off by two shares, so
-     * that a member of the smallest one can leave without moving copies in the others.
+     * Divides the partitions among the zones, and those of each zone among its members. A zone that comes or goes changes
+     * the shares of all others in proportion.
      *
-     * @param zones the zone of the present owner, by partition
-     * @param present how many partitions each member has
+     * @param from the present placement
+     * @param members the members of the next one
+     * @param n the number of replicas of each partition
+     * @param part how far the zones go from their present shares (0) to those by weight (1)
      */
-    static int[] keepingZones(List<RingMember> members, List<String> zones, int[] present) {
-        int[] exact = of(members, zones.size(), present);
-        int[] quotas = new int[exact.length];
-        int divided = 0;
+    static int[] byZone(Placement from, List<RingMember> members, int n, double part) {
+        List<Claim> claims = claims(from, members, n);
+        int[] quotas = divide(claims, from.partitions());
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
-        for (String zone : names) {
-            int[] inZone = IntStream.range(0, exact.length)
-                    .filter(member -> members.get(member).zone().equals(zone))
-                    .toArray();
-            int kept = Collections.frequency(zones, zone);
-            int share = Arrays.stream(inZone).map(member -> exact[member]).sum();
-            boolean isEqualPart =
-                    names.size() <= FEW_ZONES && Math.abs(kept - zones.size() / names.size()) <= inZone.length;
-            int sharesOffMax = isEqualPart ? 2 : 1;
-            if (kept < inZone.length || (Math.abs(kept - share) + 1) * members.size() > sharesOffMax * zones.size()) {
-                return exact;
-            }
-            int[] shares = of(
-                    Arrays.stream(inZone).mapToObj(members::get).toList(),
-                    kept,
-                    Arrays.stream(inZone).map(member -> present[member]).toArray());
+        int[][] zones = names.stream()
+                .map(name -> IntStream.range(0, members.size())
+                        .filter(member -> members.get(member).zone().equals(name))
+                        .toArray())
+                .toArray(int[][]::new);
+        // Each member has one partition for sure; the zones divide the others.
+        double[] wanted = new double[zones.length];
+        for (int zone = 0; zone < zones.length; zone++) {
+            int exact = Arrays.stream(zones[zone]).map(member -> quotas[member]).sum();
+            long kept = share(from, names.get(zone));
+            wanted[zone] = (kept <= zones[zone].length ? exact : kept + part * (exact - kept)) - zones[zone].length;
+        }
+        int left = from.partitions() - members.size();
+        for (int zone = 0; zone < zones.length; zone++) {
+            int[] inZone = zones[zone];
+            double rest = Arrays.stream(wanted, zone, zones.length).sum();
+            int more = rest == 0 ? left : (int) Math.round(left * wanted[zone] / rest);
+            left -= more;
+            int[] shares = divide(Arrays.stream(inZone).mapToObj(claims::get).toList(), inZone.length + more);
             for (int i = 0; i < inZone.length; i++) {
                 quotas[inZone[i]] = shares[i];
             }
-            divided += kept;
         }
-        return divided == zones.size() ? quotas : exact;
+        return quotas;
+    }
+
+    private static List<Claim> claims(Placement from, List<RingMember> members, int n) {
+        int[] owned = from.copies(1);
+        int[] copies = from.copies(n);
+        return members.stream()
+                .map(member -> {
+                    int i = from.members().indexOf(member);
+                    return i < 0
+                            ? new Claim(member.weight(), 0, 0)
+                            : new Claim(member.weight(), owned[i], copies[i] - n * owned[i]);
+                })
+                .toList();
+    }
+
+    private static long share(Placement placement, String zone) {
+        return IntStream.range(0, placement.partitions())
+                .filter(partition -> placement
+                        .members()
+                        .get(placement.owner(partition))
+                        .zone()
+                        .equals(zone))
+                .count();
     }
 }

@@ -2,157 +2,176 @@ package io.dynamo.core.ring;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
- * Gives each member its share of the partitions after members have joined or left, and moves as few as possible (Dynamo
- * §6.2, strategy 3).
+ * Gives each member its share of the partitions after members have joined or left, and moves few copies (Dynamo §6.2,
+ * strategy 3).
  *
- * <p>Members below their share get the partitions of members that are gone, then those of members above their share. Of
- * these, each takes the one that is farthest from its own: copies on the next nodes of the ring then move least. If one
- * member replaces another, it gets exactly the partitions of that one. Partitions change their zone only if they must, as
- * that moves copies in both zones.
+ * <p>Members below their share take partitions from those above it or gone, each time the one that costs least. If one
+ * member replaces another, it gets exactly the partitions of that one.
+ *
+ * <p>A partition that changes its zone can move copies in both zones. So zones go all the way to their exact shares, or a
+ * part of it, or keep what they have: whichever spreads the copies most evenly and moves at most 1.2 times as many as
+ * necessary. Later changes go on from there.
  */
 final class Rebalancing {
 
-    /** Partitions at least this far apart have no common node in their preference lists, up to N = 5. */
-    private static final int APART = 4;
+    private static final double MOVED_MAX = 1.2;
 
-    /** With N = 3, so many members have all the data: no copy moves if the partitions are assigned anew. */
-    private static final int FEW = 3;
+    /** How far the zones may go from their present shares to their exact ones. */
+    private static final double[] PARTS_OF_THE_WAY = {1, 0.5, 0.25, 0.125, 0};
 
-    /** More than any crowding. */
-    private static final int OTHER_ZONE = 1_000;
+    /** A member chooses among so many partitions each time; on a large ring among fewer, to bound the work. */
+    private static final int CHOICES = 64;
 
+    private static final int CHOICES_IN_ALL = 1 << 19;
+
+    /** Costs that differ by less are equal, and the first partition is taken. */
+    private static final double ROUNDING = 1e-9;
+
+    private final Placement from;
     private final List<RingMember> members;
-    private final int[] owners;
-    private final List<String> zones;
-    private final int[] quotas;
-    private final int[] given;
+    private final int n;
 
     /**
-     * Begins with the present owners.
+     * A possible next placement.
      *
-     * @param members the members of the next placement
-     * @param owners the index of the present owner or its heir, by partition; -1 if there is none
-     * @param zones the zone of the present owner, by partition
+     * @param moved the copies that move, divided by those that new members get or leaving ones had
+     * @param unevenness is least if the members have partitions and copies in proportion to their weights
      */
-    private Rebalancing(List<RingMember> members, int[] owners, List<String> zones) {
+    private record Option(Placement placement, double moved, double unevenness) {}
+
+    private Rebalancing(Placement from, List<RingMember> members, int n) {
+        this.from = from;
         this.members = members;
-        this.owners = owners;
-        this.zones = zones;
-        this.given = new int[members.size()];
-        for (int owner : owners) {
-            if (owner >= 0) {
-                given[owner]++;
-            }
-        }
-        this.quotas = Quotas.keepingZones(members, zones, given);
+        this.n = n;
     }
 
     /**
      * Computes the next placement.
      *
      * @param present the present one
-     * @param members the members of the next one, sorted by id; at most one for each partition
+     * @param members the members of the next one, sorted by id
+     * @param n the number of replicas for which copies are counted
      * @return the next placement; the present one if it suits the members
+     * @throws IllegalArgumentException if there are more members than partitions, or one has another weight or zone
      */
-    static Placement of(Placement present, List<RingMember> members) {
-        if (present.members().equals(members)) {
+    static Placement of(Placement present, List<RingMember> members, int n) {
+        Placement.checkCount(members.size(), present.partitions());
+        present.members().forEach(owner -> checkUnchanged(owner, members));
+        Placement from = withHeirs(present, members);
+        return from.members().equals(members) ? from : new Rebalancing(from, members, n).best();
+    }
+
+    /** A state has one weight and zone for each id, and the present preference lists depend on them. */
+    private static void checkUnchanged(RingMember owner, List<RingMember> members) {
+        if (members.stream().anyMatch(member -> member.id().equals(owner.id()) && !member.equals(owner))) {
+            throw new IllegalArgumentException(
+                    "node " + owner.id() + " still owns partitions with node.weight = " + owner.weight()
+                            + " and node.zone = \"" + owner.zone() + "\": it can get others when the change has ended");
+        }
+    }
+
+    private Placement best() {
+        List<Option> options = new ArrayList<>();
+        int[] tried = {};
+        for (double part : PARTS_OF_THE_WAY) {
+            int[] quotas = Quotas.byZone(from, members, n, part);
+            if (!Arrays.equals(quotas, tried)) {
+                options.add(option(fill(quotas)));
+                tried = quotas;
+            }
+        }
+        return Collections.min(
+                        options,
+                        Comparator.<Option>comparingDouble(option -> Math.max(MOVED_MAX, option.moved()))
+                                .thenComparingDouble(Option::unevenness))
+                .placement();
+    }
+
+    /** Gives the partitions of each member that leaves to a new one with its weight and zone, if there is one. */
+    private static Placement withHeirs(Placement present, List<RingMember> members) {
+        List<RingMember> heirs = new ArrayList<>(present.members());
+        for (RingMember added : members) {
+            if (!heirs.contains(added)) {
+                heirs.stream()
+                        .filter(old ->
+                                old.weight() == added.weight() && old.zone().equals(added.zone()))
+                        .filter(old -> !members.contains(old))
+                        .findFirst()
+                        .ifPresent(old -> heirs.set(heirs.indexOf(old), added));
+            }
+        }
+        if (heirs.equals(present.members())) {
             return present;
         }
-        int[] heirs = heirs(present.members(), members);
+        List<RingMember> sorted =
+                heirs.stream().sorted(Comparator.comparing(RingMember::id)).toList();
         int[] owners = new int[present.partitions()];
-        Arrays.setAll(owners, partition -> heirs[present.owner(partition)]);
-        if (members.size() == heirs.length && Arrays.stream(heirs).noneMatch(heir -> heir < 0)) {
-            return Placement.withOwners(members, owners);
-        }
-        if (members.size() <= FEW) {
-            return Placement.of(members, owners.length);
-        }
-        List<String> zones = IntStream.range(0, owners.length)
-                .mapToObj(partition ->
-                        present.members().get(present.owner(partition)).zone())
-                .toList();
-        new Rebalancing(members, owners, zones).run();
-        return Placement.withOwners(members, owners);
+        Arrays.setAll(owners, partition -> sorted.indexOf(heirs.get(present.owner(partition))));
+        return Placement.withOwners(sorted, owners);
     }
 
-    /**
-     * Returns who has the partitions of each present member: itself, or a new member with its weight and zone; -1 if there
-     * is none.
-     */
-    private static int[] heirs(List<RingMember> present, List<RingMember> members) {
-        List<RingMember> free = new ArrayList<>(members);
-        free.removeAll(present);
-        return present.stream()
-                .mapToInt(old -> {
-                    RingMember heir = members.contains(old)
-                            ? old
-                            : free.stream()
-                                    .filter(one -> one.weight() == old.weight()
-                                            && one.zone().equals(old.zone()))
-                                    .findFirst()
-                                    .orElse(old);
-                    free.remove(heir);
-                    return members.indexOf(heir);
-                })
-                .toArray();
-    }
-
-    private void run() {
-        for (int taker = neediest(); taker >= 0; taker = neediest()) {
-            int partition = bestFor(taker);
-            if (owners[partition] >= 0) {
-                given[owners[partition]]--;
-            }
-            owners[partition] = taker;
-            given[taker]++;
-        }
-    }
-
-    /** Returns the member that lacks most partitions; -1 if none lacks any. */
-    private int neediest() {
-        int neediest = -1;
-        int most = 0;
-        for (int member = 0; member < quotas.length; member++) {
-            if (quotas[member] - given[member] > most) {
-                most = quotas[member] - given[member];
-                neediest = member;
-            }
-        }
-        return neediest;
-    }
-
-    private int bestFor(int taker) {
-        boolean isAnyFree = Arrays.stream(owners).anyMatch(owner -> owner < 0);
-        int best = -1;
-        int least = Integer.MAX_VALUE;
-        for (int partition = 0; partition < owners.length; partition++) {
-            int owner = owners[partition];
-            if (isAnyFree ? owner < 0 : given[owner] > quotas[owner]) {
-                boolean isInZone =
-                        zones.get(partition).equals(members.get(taker).zone());
-                int crowding = 2 * crowding(partition, taker)
-                        - (owner < 0 ? 0 : crowding(partition, owner))
-                        + (isInZone ? 0 : OTHER_ZONE);
-                if (crowding < least) {
-                    least = crowding;
-                    best = partition;
+    private Placement fill(int[] quotas) {
+        DraftPlacement draft = new DraftPlacement(from, members, quotas, n);
+        int choicesMax = Math.min(CHOICES, CHOICES_IN_ALL / from.partitions());
+        int partition = 0;
+        for (int taker = draft.neediest(); taker >= 0; taker = draft.neediest()) {
+            int best = -1;
+            double least = Double.MAX_VALUE;
+            for (int looked = 0, choices = 0; looked < from.partitions() && choices < choicesMax; looked++) {
+                if (draft.isSpare(partition)) {
+                    choices++;
+                    double cost = draft.costOfGiving(partition, taker);
+                    if (cost < least - ROUNDING) {
+                        least = cost;
+                        best = partition;
+                    }
                 }
+                partition = (partition + 1) % from.partitions();
             }
+            draft.give(best, taker);
         }
-        return best;
+        return Placement.withOwners(members, draft.owners());
     }
 
-    /** Returns how near to other partitions of a member a partition is. */
-    private int crowding(int partition, int member) {
-        int crowding = 0;
-        for (int distance = -APART; distance <= APART; distance++) {
-            boolean isOwn = owners[Math.floorMod(partition + distance, owners.length)] == member;
-            crowding += distance != 0 && isOwn ? APART + 1 - Math.abs(distance) : 0;
+    private Option option(Placement next) {
+        int moved = 0;
+        long necessary = 0;
+        for (int partition = 0; partition < next.partitions(); partition++) {
+            List<RingMember> before = replicas(from, partition);
+            List<RingMember> gaining = new ArrayList<>(replicas(next, partition));
+            gaining.removeAll(before);
+            moved += gaining.size();
+            necessary += Math.max(notIn(from, gaining), notIn(next, before));
         }
-        return crowding;
+        return new Option(next, (double) moved / Math.max(1, necessary), unevenness(next, n) + unevenness(next, 1));
+    }
+
+    private static double unevenness(Placement placement, int n) {
+        int[] copies = placement.copies(n);
+        double sum = 0;
+        for (int member = 0; member < copies.length; member++) {
+            sum += (double) copies[member]
+                    * copies[member]
+                    / placement.members().get(member).weight();
+        }
+        return sum;
+    }
+
+    private List<RingMember> replicas(Placement placement, int partition) {
+        return Arrays.stream(placement.preferenceList(partition))
+                .limit(n)
+                .mapToObj(placement.members()::get)
+                .toList();
+    }
+
+    private static long notIn(Placement placement, List<RingMember> some) {
+        return some.stream()
+                .filter(member -> !placement.members().contains(member))
+                .count();
     }
 }

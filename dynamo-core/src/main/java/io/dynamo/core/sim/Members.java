@@ -128,7 +128,7 @@ final class Members {
                     .map(machine -> machine.member)
                     .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
                     .toList();
-            return ClusterState.first(first, Math.max(SimulatedSettings.PARTITIONS, first.size()));
+            return ClusterState.first(first, Math.max(SimulatedSettings.PARTITIONS, first.size()), 3);
         }
         if (known != latest) {
             latest = known;

@@ -8,12 +8,14 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterStateTest {
 
-    private static final ClusterState THREE = ClusterState.first(List.of(member("a"), member("b"), member("c")), 16);
+    private static final ClusterState THREE = ClusterState.first(List.of(member("a"), member("b"), member("c")), 16, 3);
 
     private static Member member(String id) {
         return new Member(id, new Address(id, 1), 1, "", Standing.JOINED);
@@ -35,6 +37,48 @@ class ClusterStateTest {
         assertThat(stable.phase()).isEqualTo(Phase.STABLE);
         assertThat(stable.owners().members()).hasSize(4);
         assertThat(stable.number()).isEqualTo(3);
+    }
+
+    @Test
+    void moreSuccessorsThanPartitions_areRefused() {
+        ClusterState full =
+                ClusterState.first(List.of(member("a"), member("b")), 2, 3).replace("a", "x");
+        assertThatThrownBy(() -> full.replace("a", "y"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("3 members on 2 partitions");
+    }
+
+    @Test
+    void removedMember_getsAnotherZone_onlyWhenItOwnsNothing() {
+        Member elsewhere = new Member("b", new Address("b", 1), 1, "west", Standing.JOINED);
+        ClusterState removing = THREE.remove("b");
+        assertThatThrownBy(() -> removing.join(elsewhere))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("node b still owns partitions with node.weight = 1 and node.zone = \"\"");
+        assertThat(removing.advance().advance().join(elsewhere).present()).contains("b");
+    }
+
+    @Test
+    void nextOwners_suitTheDefaultN_whetherConfiguredOrChanged() {
+        List<Member> six = Stream.of("a", "b", "c", "d", "e", "f")
+                .map(ClusterStateTest::member)
+                .toList();
+        ClusterState three = ClusterState.first(six, 256, 3);
+        ClusterState five = ClusterStateCodec.decode(ClusterStateCodec.encode(ClusterState.first(six, 256, 5)));
+        ClusterState raised = three.quorum(new StoreQuorum("", 3, 2, 2), new StoreQuorum("", 5, 3, 3))
+                .advance()
+                .advance();
+        assertThat(five.join(member("g")).latest().storedBy("g", 1))
+                .isEqualTo(raised.join(member("g")).latest().storedBy("g", 1))
+                .isNotEqualTo(three.join(member("g")).latest().storedBy("g", 1));
+    }
+
+    @Test
+    void stateOfFormat4_isStillRead() {
+        ClusterState old = ClusterStateCodec.decode(Base64.getDecoder()
+                .decode("BAAAAAAAAAAAAAAAAAAAAQABYQABYQAAAAEAAAABAAAAAAAAAAAAAAIBAAAAAAAAAAAAAAAAALfrS8A="));
+        assertThat(ClusterStateCodec.encode(old))
+                .isEqualTo(ClusterStateCodec.encode(ClusterState.first(List.of(member("a")), 2, 3)));
     }
 
     @Test
@@ -106,7 +150,7 @@ class ClusterStateTest {
 
     @Test
     void beganWith_isTheNodeThatHasNotJoined_whereverItIsNow() {
-        ClusterState one = ClusterState.first(List.of(member("a")), 16);
+        ClusterState one = ClusterState.first(List.of(member("a")), 16, 3);
         ClusterState two = one.join(new Member("b", new Address("b", 1), 1, "", Standing.JOINED, 7));
         assertThat(two.moved("a", new Address("other", 1)).beganWith("a")).isTrue();
         assertThat(two.beganWith("b")).isFalse();

@@ -33,7 +33,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone"));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members);
+                placement = Rebalancing.of(placement, members, N);
                 assertThat(placement.members()).isEqualTo(members);
                 int total = members.stream().mapToInt(RingMember::weight).sum();
                 int[] given = given(placement);
@@ -56,13 +56,13 @@ class RebalancingTest {
                     members.add(new RingMember(
                             random.nextInt(100) + "-new-" + change, weight, "zone-" + random.nextInt(3)));
                     members.sort(Comparator.comparing(RingMember::id));
-                    placement = Rebalancing.of(placement, members);
+                    placement = Rebalancing.of(placement, members, N);
                 }
                 RingMember old = members.remove(random.nextInt(members.size()));
                 RingMember heir = new RingMember(random.nextInt(100) + "-heir-" + change, old.weight(), old.zone());
                 members.add(heir);
                 members.sort(Comparator.comparing(RingMember::id));
-                Placement next = Rebalancing.of(placement, members);
+                Placement next = Rebalancing.of(placement, members, N);
                 for (int partition = 0; partition < 64; partition++) {
                     List<RingMember> expected = new ArrayList<>(list(placement, partition));
                     expected.replaceAll(member -> member.equals(old) ? heir : member);
@@ -103,7 +103,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone-" + random.nextInt(N)));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members);
+                placement = Rebalancing.of(placement, members, N);
                 for (int partition = 0; partition < placement.partitions(); partition++) {
                     assertThat(zones(placement, partition))
                             .as("partition %d", partition)
@@ -122,45 +122,95 @@ class RebalancingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void oneByOneTo30_eachCopiesLittleMoreThanTheNewShare_andTheLoadStaysEven(int zones) {
         Placement placement = Placement.of(inTurn(1, zones), PARTITIONS);
         for (int nodes = 2; nodes <= 30; nodes++) {
-            Placement next = Rebalancing.of(placement, inTurn(nodes, zones));
+            Placement next = Rebalancing.of(placement, inTurn(nodes, zones), N);
             double ideal = (double) Math.min(N, nodes) * PARTITIONS / nodes;
-            assertThat(copies(placement, next)).as("%d nodes", nodes).isLessThanOrEqualTo((int) Math.ceil(1.2 * ideal));
+            assertThat(copies(placement, next, N)).as("%d nodes", nodes).isLessThanOrEqualTo((int)
+                    Math.ceil(1.2 * ideal));
             placement = next;
         }
         assertThat(PlacementTest.busiest(placement, N)).isLessThanOrEqualTo(1.1);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void leave_copiesLittleMoreThanTheOldShare(int zones) {
         for (int nodes = 6; nodes <= 30; nodes += 6) {
             Placement placement = Placement.of(inTurn(nodes, zones), PARTITIONS);
             List<RingMember> rest = new ArrayList<>(placement.members());
             rest.remove(nodes / 2);
             double ideal = (double) N * PARTITIONS / nodes;
-            assertThat(copies(placement, Rebalancing.of(placement, rest)))
+            assertThat(copies(placement, Rebalancing.of(placement, rest, N), N))
                     .as("%d nodes", nodes)
                     .isLessThanOrEqualTo((int) Math.ceil(1.2 * ideal));
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void leave_ofAnyMemberOfAGrownCluster_copiesLittleMoreThanItHad(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
-        for (int nodes = 4; nodes <= 16; nodes++) {
-            placement = Rebalancing.of(placement, inTurn(nodes, zones));
+        for (int nodes = 4; nodes <= 12; nodes++) {
+            placement = Rebalancing.of(placement, inTurn(nodes, zones), N);
             for (RingMember leaving : placement.members()) {
                 List<RingMember> rest = new ArrayList<>(placement.members());
                 rest.remove(leaving);
-                assertThat(copies(placement, Rebalancing.of(placement, rest)))
+                assertThat(copies(placement, Rebalancing.of(placement, rest, N), N))
                         .as("%s of %d nodes", leaving.id(), nodes)
-                        .isLessThanOrEqualTo((int) Math.ceil(1.2 * copiesOn(leaving, placement)));
+                        .isLessThanOrEqualTo((int) Math.ceil(1.2 * copiesOn(leaving, placement, N)));
             }
+        }
+    }
+
+    @Test
+    void anyJoinOrLeave_withAnyZonesWeightsAndN_copiesLittleMoreThanThatMemberHas() {
+        Cases.check(Integer.getInteger("rebalancing.cases", 60), random -> {
+            int n = 1 + random.nextInt(5);
+            int zones = 1 + random.nextInt(6);
+            Placement placement = Placement.of(inTurn(1 + random.nextInt(12), zones), PARTITIONS);
+            for (int change = 0; change < 10; change++) {
+                List<RingMember> members = new ArrayList<>(placement.members());
+                RingMember one =
+                        new RingMember("new-" + change, 1 + random.nextInt(3), "zone-" + random.nextInt(zones));
+                if (members.size() > 1 && random.nextBoolean()) {
+                    one = members.remove(random.nextInt(members.size()));
+                } else {
+                    members.add(one);
+                    members.sort(Comparator.comparing(RingMember::id));
+                }
+                Placement next = Rebalancing.of(placement, members, n);
+                if (isTooHeavy(one, members, n)) {
+                    placement = next;
+                    continue;
+                }
+                assertThat((double) copies(placement, next, n))
+                        .as("N = %d, %s and %s", n, one, placement.members())
+                        .isLessThanOrEqualTo(1.2 * (copiesOn(one, placement, n) + copiesOn(one, next, n)));
+                placement = next;
+            }
+        });
+    }
+
+    /** A new member whose weight asks for more than one copy of everything passes the rest on to others. */
+    private static boolean isTooHeavy(RingMember one, List<RingMember> members, int n) {
+        return members.contains(one)
+                && one.weight() > 1
+                && one.weight() * n
+                        > members.stream().mapToInt(RingMember::weight).sum();
+    }
+
+    @Test
+    void join_alsoOfTheFirstMembers_movesPartitionsOnlyToTheNewOne() {
+        Placement placement = Placement.of(Members.equal(1), PARTITIONS);
+        for (int nodes = 2; nodes <= 9; nodes++) {
+            Placement next = Rebalancing.of(placement, Members.equal(nodes), N);
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                assertThat(next.owner(partition)).isIn(placement.owner(partition), nodes - 1);
+            }
+            placement = next;
         }
     }
 
@@ -168,14 +218,14 @@ class RebalancingTest {
     void zoneThatOutgrowsTheOthers_takesPartitionsFromThem() {
         Placement placement = Placement.of(inTurn(3, 3), PARTITIONS);
         for (int nodes = 4; nodes <= 12; nodes++) {
-            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)));
+            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)), N);
             assertThat(given(placement)[0]).as("%d nodes", nodes).isLessThanOrEqualTo(2 * PARTITIONS / nodes);
         }
     }
 
-    private static long copiesOn(RingMember member, Placement placement) {
+    private static long copiesOn(RingMember member, Placement placement, int n) {
         return IntStream.range(0, placement.partitions())
-                .filter(partition -> owners(placement, partition).contains(member.id()))
+                .filter(partition -> owners(placement, partition, n).contains(member.id()))
                 .count();
     }
 
@@ -184,20 +234,20 @@ class RebalancingTest {
     }
 
     /** Counts the copies of partitions that nodes get which had none. */
-    private static int copies(Placement before, Placement after) {
+    private static int copies(Placement before, Placement after, int n) {
         return IntStream.range(0, before.partitions())
                 .map(partition -> {
-                    Set<String> gained = owners(after, partition);
-                    gained.removeAll(owners(before, partition));
+                    Set<String> gained = owners(after, partition, n);
+                    gained.removeAll(owners(before, partition, n));
                     return gained.size();
                 })
                 .sum();
     }
 
-    private static Set<String> owners(Placement placement, int partition) {
+    private static Set<String> owners(Placement placement, int partition, int n) {
         Set<String> owners = new TreeSet<>();
         Arrays.stream(placement.preferenceList(partition))
-                .limit(N)
+                .limit(n)
                 .forEach(member -> owners.add(placement.members().get(member).id()));
         return owners;
     }

@@ -80,7 +80,7 @@ final class RingFigures {
         System.out.println("strategy,members after the join,copies moved / fair share of the new member");
         Placement placement = Placement.of(Members.equal(1), PARTITIONS);
         for (int members = 2; members <= NODES; members++) {
-            Placement next = Rebalancing.of(placement, Members.equal(members));
+            Placement next = Rebalancing.of(placement, Members.equal(members), 3);
             print(1, members, moved(tokens(members - 1), tokens(members), members));
             Layout before = PartitionStrategies.equalPartitions(placement);
             Layout after = PartitionStrategies.equalPartitions(next);
