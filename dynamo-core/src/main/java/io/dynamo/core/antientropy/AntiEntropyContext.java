@@ -1,9 +1,12 @@
 package io.dynamo.core.antientropy;
 
 import io.dynamo.core.admission.BackgroundRateLimiter;
+import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.ring.StoredKey;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -48,5 +51,16 @@ public record AntiEntropyContext(
         }
         StoredKey any = StoredKey.parse(StoredKey.storeRange(store, partition));
         return shared.owners().owns(any) && shared.owners().owner(any, other) != null;
+    }
+
+    /** Sums up those trees of a partition whose stores this node and another both own. */
+    PartitionSummary summary(Map<String, MerkleTree> trees, int partition, String other) {
+        PartitionSummary summary = PartitionSummary.EMPTY;
+        for (Map.Entry<String, MerkleTree> tree : trees.entrySet()) {
+            if (isOfBoth(tree.getKey(), partition, other)) {
+                summary = summary.plus(tree.getValue());
+            }
+        }
+        return summary;
     }
 }

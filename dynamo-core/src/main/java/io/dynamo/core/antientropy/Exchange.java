@@ -3,6 +3,7 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
@@ -60,6 +61,8 @@ final class Exchange {
     private long hashes;
     private final long delayNanos;
     private final long startNanos;
+    private PartitionSummary here = PartitionSummary.EMPTY;
+    private PartitionSummary there = PartitionSummary.EMPTY;
     private boolean isPeerRecovering;
     private boolean isPartial;
     private boolean hasEnded;
@@ -97,6 +100,7 @@ final class Exchange {
                 roots.add(new CompareTreesRequest.Root(store, tree.root()));
             }
         });
+        here = antiEntropy.context.summary(own, partition, peer.id());
         hashes += roots.size();
         calls.ask(
                 (id, micros) -> new CompareTreesRequest(id, partition, Digest.FORMAT, roots, micros),
@@ -110,6 +114,7 @@ final class Exchange {
 
     private void compared(CompareTreesResponse response) {
         isPeerRecovering = response.recovering();
+        there = response.summary();
         if (response.state() != CompareTreesResponse.State.READY) {
             end(response.state() == CompareTreesResponse.State.BUILDING ? State.BUSY : State.GIVEN_UP, 0);
         } else if (response.differing().isEmpty()) {
@@ -310,7 +315,7 @@ final class Exchange {
     private void end(State state, long repaired) {
         if (!hasEnded) {
             stop();
-            done.accept(new ExchangeResult(state, hashes, repaired, isPeerRecovering));
+            done.accept(new ExchangeResult(state, hashes, repaired, isPeerRecovering, here, there));
         }
     }
 }

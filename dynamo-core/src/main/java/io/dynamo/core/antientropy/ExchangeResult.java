@@ -1,5 +1,8 @@
 package io.dynamo.core.antientropy;
 
+import io.dynamo.core.merkle.PartitionSummary;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The result of comparing a partition with another owner.
  *
@@ -7,8 +10,16 @@ package io.dynamo.core.antientropy;
  * @param hashes the number of digests sent
  * @param repaired the number of records repaired on one replica or both
  * @param isPeerRecovering whether the other owner has lost data and is recovering itself
+ * @param here what this node had at the beginning
+ * @param there what the other owner had at the beginning
  */
-public record ExchangeResult(State state, long hashes, long repaired, boolean isPeerRecovering) {
+public record ExchangeResult(
+        State state,
+        long hashes,
+        long repaired,
+        boolean isPeerRecovering,
+        PartitionSummary here,
+        PartitionSummary there) {
 
     /**
      * Returns whether this node now has all versions that the other one had.
@@ -17,6 +28,24 @@ public record ExchangeResult(State state, long hashes, long repaired, boolean is
      */
     public boolean hasAll() {
         return state == State.EQUAL || state == State.COMPLETE || state == State.TAKEN;
+    }
+
+    /**
+     * Returns whether the other owner has confirmed the partition: its count and Merkle root are those of this node.
+     *
+     * <p>While clients write, the roots may never be equal at one moment. Then its count must cover the records of the
+     * earlier exchange, and it must have acknowledged each record that differs now.
+     *
+     * @param earlier the last exchange in which that owner took all records; null if there was none
+     */
+    boolean isConfirmed(@Nullable ExchangeResult earlier) {
+        if (state == State.EQUAL) {
+            return there.equals(here);
+        }
+        return state == State.COMPLETE
+                && earlier != null
+                && !here.equals(earlier.here)
+                && there.records() >= earlier.here.records();
     }
 
     /** How it ended. */

@@ -9,19 +9,26 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the partitions of one lane after the node has lost data: compares each with all its other owners until every
  * exchange has succeeded. An owner that cannot be reached delays only its own partitions.
  *
+ * <p>A partition that moves is copied in the same way, and each owner must then confirm it to each other one (Dynamo §4.9).
+ * The change does not go on before that, so no former owner deletes what a next one lacks.
+ *
  * <p>Confined to the lane, except {@link #waitingFor}.
  */
 final class PartitionRecovery {
 
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRecovery.class);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AntiEntropy antiEntropy;
@@ -31,6 +38,8 @@ final class PartitionRecovery {
     private final Map<Integer, List<Peer>> open = new TreeMap<>();
     // The owners with which it was compared, and on which data directories they were.
     private final Map<Integer, List<Compared>> done = new TreeMap<>();
+    // The last complete exchange with each owner that has still to confirm a partition, by its id.
+    private final Map<Integer, Map<String, ExchangeResult>> unconfirmed = new TreeMap<>();
     // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
     private int restarts;
     // Partitions of which another owner had kept its data.
@@ -40,6 +49,7 @@ final class PartitionRecovery {
     private int running;
     private boolean isStarting;
     private boolean isClosed;
+    private boolean hasWarned;
     private volatile List<String> waitingFor = List.of();
 
     private record Compared(Peer peer, int copy, int restart) {
@@ -60,6 +70,8 @@ final class PartitionRecovery {
         boolean isIdle = open.isEmpty();
         restarts++;
         open.clear();
+        unconfirmed.clear();
+        hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
                 // What is on disk counts.
@@ -126,7 +138,13 @@ final class PartitionRecovery {
     }
 
     private void compared(int partition, Compared with, ExchangeResult result) {
-        if (result.hasAll() && !with.isLost() && with.restart() == restarts) {
+        if (!result.hasAll() || with.isLost() || with.restart() != restarts) {
+            return;
+        }
+        if (needsConfirmation(partition, result)
+                && !result.isConfirmed(unconfirmed(partition).get(with.peer().id()))) {
+            awaitConfirmation(partition, with.peer(), result);
+        } else {
             others(partition).remove(with.peer());
             done.computeIfAbsent(partition, ignored -> new ArrayList<>()).add(with);
             if (!result.isPeerRecovering()) {
@@ -134,6 +152,40 @@ final class PartitionRecovery {
             }
             endIfCompared(partition);
             updateWaitingFor();
+        }
+    }
+
+    /** A node that has lost data does not refuse reads only because another owner takes no writes. */
+    private boolean needsConfirmation(int partition, ExchangeResult result) {
+        return antiEntropy.context.shared().routing().get().movingList(partition) != null
+                && !(recovery.isAfterLoss() && result.state() == ExchangeResult.State.TAKEN);
+    }
+
+    private Map<String, ExchangeResult> unconfirmed(int partition) {
+        return unconfirmed.computeIfAbsent(partition, ignored -> new TreeMap<>());
+    }
+
+    /** Asks again right after the records were copied; if that does not do, in the next round. */
+    private void awaitConfirmation(int partition, Peer peer, ExchangeResult result) {
+        if (result.state() == ExchangeResult.State.TAKEN) {
+            return;
+        }
+        ExchangeResult earlier = unconfirmed(partition).put(peer.id(), result);
+        if (earlier == null && !Objects.equals(round.peekFirst(), partition)) {
+            round.addFirst(partition);
+        } else if (result.equals(earlier)) {
+            // Nothing has changed: a tree may have been built from a damaged digest.
+            antiEntropy.trees.forget(partition);
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "node {}: the change waits, as {} does not confirm partition {}: it has {}, this node {}",
+                        antiEntropy.context.shared().self().id(),
+                        peer.id(),
+                        partition,
+                        result.there(),
+                        result.here());
+            }
         }
     }
 
@@ -147,6 +199,7 @@ final class PartitionRecovery {
         all.removeIf(Compared::isLost);
         if (others(partition).isEmpty()) {
             open.remove(partition);
+            unconfirmed.remove(partition);
             done.remove(partition);
             if (!kept.remove(partition) && recovery.isAfterLoss()) {
                 lost.add(partition);

@@ -145,6 +145,8 @@ final class RecordSync {
                 return;
             }
             Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, known, answer.set());
+            // If vector entries are removed, the versions are compared only by the next exchange.
+            isAllThere &= answer.forgotten().isEmpty() && (missed == null || missed.isPurge());
             if (answer.purged()) {
                 remove(Tombstones.Candidate.toPurge(key, known));
             } else if (!answer.forgotten().isEmpty()) {

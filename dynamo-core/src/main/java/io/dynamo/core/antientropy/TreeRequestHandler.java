@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
@@ -42,11 +43,11 @@ final class TreeRequestHandler {
 
     private CompareTreesResponse compared(Peer from, CompareTreesRequest request) {
         if (request.format() != Digest.FORMAT) {
-            return told(request, State.OTHER_FORMAT, List.of());
+            return told(request, State.OTHER_FORMAT, List.of(), PartitionSummary.EMPTY);
         }
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
         if (own == null) {
-            return told(request, State.BUILDING, List.of());
+            return told(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);
         }
         Map<String, Digest> theirs = new TreeMap<>();
         own.keySet().forEach(store -> theirs.put(store, Digest.NONE));
@@ -59,13 +60,14 @@ final class TreeRequestHandler {
                 differing.add(node(store, tree, TreeNodeId.ROOT));
             }
         });
-        return told(request, State.READY, differing);
+        return told(request, State.READY, differing, context.summary(own, request.partition(), from.id()));
     }
 
-    private CompareTreesResponse told(CompareTreesRequest request, State state, List<TreeNode> differing) {
+    private CompareTreesResponse told(
+            CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
         // The empty name stands for all stores that the configuration does not name.
         boolean isRecovering = context.shared().isRecovering("", request.partition());
-        return new CompareTreesResponse(request.request(), state, differing, isRecovering);
+        return new CompareTreesResponse(request.request(), state, differing, isRecovering, summary);
     }
 
     void subtrees(Peer from, SubtreesRequest request) {

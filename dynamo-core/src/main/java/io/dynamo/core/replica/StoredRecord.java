@@ -64,7 +64,8 @@ public final class StoredRecord {
 
     /** Returns the digest for the Merkle tree. */
     public Digest digest(StoredKey key) {
-        return digest(key, Digest.sha256());
+        Digest known = digest;
+        return known != null ? known : digest(key, Digest.sha256());
     }
 
     /** Does the same with the caller's hash function. */

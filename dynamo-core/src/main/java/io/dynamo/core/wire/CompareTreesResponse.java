@@ -1,5 +1,6 @@
 package io.dynamo.core.wire;
 
+import io.dynamo.core.merkle.PartitionSummary;
 import java.util.List;
 
 /**
@@ -9,8 +10,10 @@ import java.util.List;
  * @param state whether the trees could be compared
  * @param differing the responder's roots that differ; empty if the replicas are equal
  * @param recovering whether the responder has lost data and is still copying it back
+ * @param summary the count and the Merkle root of the responder; empty unless the trees were compared
  */
-public record CompareTreesResponse(long request, State state, List<TreeNode> differing, boolean recovering)
+public record CompareTreesResponse(
+        long request, State state, List<TreeNode> differing, boolean recovering, PartitionSummary summary)
         implements Message.Response {
 
     /** Tells whether the trees could be compared. The numbers are part of the protocol. */

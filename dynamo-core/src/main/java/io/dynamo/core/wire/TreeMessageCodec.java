@@ -2,6 +2,7 @@ package io.dynamo.core.wire;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.proto.Wire;
@@ -74,6 +75,10 @@ final class TreeMessageCodec {
                     .setRequest(compare.request())
                     .setState(compare.state().number())
                     .setDataLost(compare.recovering());
+            if (!compare.summary().equals(PartitionSummary.EMPTY)) {
+                body.setRecords(compare.summary().records())
+                        .setRoot(bytes(List.of(compare.summary().root())));
+            }
             compare.differing().forEach(node -> body.addDiffering(node(node)));
             out.setCompareTreesResponse(body);
         } else if (response instanceof SubtreesResponse subtrees) {
@@ -104,15 +109,7 @@ final class TreeMessageCodec {
     static Message message(Wire.Envelope in) {
         return switch (in.getMessageCase()) {
             case COMPARE_TREES -> compareTrees(in.getCompareTrees());
-            case COMPARE_TREES_RESPONSE ->
-                new CompareTreesResponse(
-                        in.getCompareTreesResponse().getRequest(),
-                        MessageCodec.byNumber(
-                                STATES,
-                                in.getCompareTreesResponse().getState(),
-                                CompareTreesResponse.State.OTHER_FORMAT),
-                        nodes(in.getCompareTreesResponse().getDifferingList()),
-                        in.getCompareTreesResponse().getDataLost());
+            case COMPARE_TREES_RESPONSE -> comparedTrees(in.getCompareTreesResponse());
             case SUBTREES ->
                 new SubtreesRequest(
                         in.getSubtrees().getRequest(),
@@ -204,6 +201,15 @@ final class TreeMessageCodec {
 
     private static TreeNodeId treeNodeId(Wire.TreeNodeId in) {
         return new TreeNodeId(in.getDepth(), in.getBits());
+    }
+
+    private static CompareTreesResponse comparedTrees(Wire.CompareTreesResponse in) {
+        return new CompareTreesResponse(
+                in.getRequest(),
+                MessageCodec.byNumber(STATES, in.getState(), CompareTreesResponse.State.OTHER_FORMAT),
+                nodes(in.getDifferingList()),
+                in.getDataLost(),
+                new PartitionSummary(in.getRecords(), in.getRoot().isEmpty() ? Digest.NONE : digest(in.getRoot())));
     }
 
     private static ByteString bytes(List<Digest> digests) {

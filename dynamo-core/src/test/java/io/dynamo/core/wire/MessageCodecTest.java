@@ -11,6 +11,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -130,7 +131,7 @@ class MessageCodecTest {
                 new Rejection(15, Rejection.Reason.HINTS_FULL, "why")));
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
-        samples.add(ofAMovedMember());
+        samples.addAll(List.of(ofAMovedMember(), ofAConfirmedPartition()));
         return samples;
     }
 
@@ -274,7 +275,13 @@ class MessageCodecTest {
                 new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300),
                 new HandshakeResponse(Verdict.taken("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301),
                 new Rejection(15, Rejection.Reason.RECOVERING, "why"),
-                new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), true));
+                new CompareTreesResponse(
+                        18, CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
+    }
+
+    private static Message ofAConfirmedPartition() {
+        PartitionSummary summary = new PartitionSummary(300, new Digest(1, 2));
+        return new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), false, summary);
     }
 
     private static List<Message> ofTrees() {
@@ -295,7 +302,11 @@ class MessageCodecTest {
                 new CompareRecordResponse(21, VersionSet.EMPTY, false)));
         for (CompareTreesResponse.State state : CompareTreesResponse.State.values()) {
             samples.add(new CompareTreesResponse(
-                    18, state, state == CompareTreesResponse.State.READY ? List.of(node, leaf) : List.of(), false));
+                    18,
+                    state,
+                    state == CompareTreesResponse.State.READY ? List.of(node, leaf) : List.of(),
+                    false,
+                    PartitionSummary.EMPTY));
         }
         samples.addAll(ofThoseWhoAreBehind());
         samples.addAll(ofThoseWhoPurge(digest));

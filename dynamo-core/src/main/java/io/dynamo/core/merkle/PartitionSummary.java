@@ -1,0 +1,26 @@
+package io.dynamo.core.merkle;
+
+import java.util.HexFormat;
+
+/**
+ * What an owner has of a partition, in the stores that it shares with another owner. A receiver confirms a partition with
+ * it (Dynamo §4.9).
+ *
+ * @param records the number of records, tombstones included
+ * @param root the digest of all of them
+ */
+public record PartitionSummary(long records, Digest root) {
+
+    /** The summary of no records. */
+    public static final PartitionSummary EMPTY = new PartitionSummary(0, Digest.NONE);
+
+    /** Adds the records of one more store. */
+    public PartitionSummary plus(MerkleTree tree) {
+        return new PartitionSummary(records + tree.count(), root.xor(tree.root()));
+    }
+
+    @Override
+    public String toString() {
+        return records + " records with the root " + HexFormat.of().formatHex(root.bytes());
+    }
+}
