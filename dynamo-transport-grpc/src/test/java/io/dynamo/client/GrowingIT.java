@@ -299,6 +299,21 @@ class GrowingIT {
     }
 
     @Test
+    void change_withoutAMajority_failsAsOnAnEmbeddedNode() {
+        try (Clusters three = Clusters.open(3);
+                DynamoClient client = DynamoClient.connect(three.seed("a"))) {
+            three.cluster().kill("b");
+            three.cluster().kill("c");
+            assertThat(client.admin().change(MemberChange.remove("c")))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(IllegalStateException.class)
+                    .withMessageContaining("no majority of [a, b, c]");
+        }
+    }
+
+    @Test
     void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {

@@ -155,7 +155,7 @@ final class ClusterStates {
     }
 
     /** Two states with one number exist only if a voter has forgotten its vote with its disk: then one rule settles it. */
-    private static boolean isAfter(ClusterState state, ClusterState other) {
+    static boolean isAfter(ClusterState state, ClusterState other) {
         return state.number() > other.number()
                 || state.number() == other.number()
                         && Arrays.compareUnsigned(ClusterStateCodec.encode(state), ClusterStateCodec.encode(other)) > 0;
@@ -463,10 +463,10 @@ final class ClusterStates {
     private void again(UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {
         if (context.runtime().nanoTime() >= deadlineNanos) {
             result.completeExceptionally(
-                    new IllegalStateException(
-                            "no majority of " + present.voters() + " has agreed within "
-                                    + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
-                                    + " s, or another change is running; if the vote had begun, the change may still take effect when a majority is back: see members()"));
+                    new IllegalStateException("no majority of " + present.voters() + " has agreed within "
+                            + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
+                            + " s, or another change is running; if the vote had begun,"
+                            + " the change may still take effect when a majority is back: see members()"));
             return;
         }
         // Two nodes that propose at the same time must not do so again and again.

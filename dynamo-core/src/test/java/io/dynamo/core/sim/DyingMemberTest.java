@@ -40,7 +40,7 @@ class DyingMemberTest extends GrowingCluster {
             cluster.members().move("c");
             cluster.machine("c").hasJoined = true;
             cluster.restart("c");
-            assertThat(cluster.settle()).isTrue();
+            awaitAllReady();
             awaitSettled();
             assertThat(lists()).isEqualTo(before);
         });

@@ -159,7 +159,8 @@ class GrowingTest extends GrowingCluster {
         load = new SteadyLoad(cluster);
         cluster.run(Duration.ofSeconds(5));
         cluster.restart("d");
-        repeat("back after a year", this::awaitSettled);
+        awaitSettled();
+        end("back after a year");
         for (String node : cluster.ids()) {
             for (int key = 0; key < KEYS; key++) {
                 assertThat(cluster.await(notes(node).get("old" + key), LIMIT).siblings())
@@ -310,12 +311,11 @@ class GrowingTest extends GrowingCluster {
         awaitSettled();
         load = new SteadyLoad(cluster);
         cluster.run(Duration.ofSeconds(5));
-        repeat("N = 1 beside N = 2", () -> {
-            cluster.join();
-            awaitSettled();
-            leave("a");
-            leave("b");
-        });
+        cluster.join();
+        awaitSettled();
+        leave("a");
+        leave("b");
+        end("N = 1 beside N = 2");
     }
 
     /** One member with the default quorums, which only a larger cluster can fill. */

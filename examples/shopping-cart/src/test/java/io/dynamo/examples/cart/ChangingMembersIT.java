@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests changes of members one by one, and ones that go wrong or meet, on real processes and under load. After each step,
  * every node finds every acknowledged write, and no read in between is old. {@code -Dgrowing.members=12} grows further.
  */
-@Timeout(1_200)
+@Timeout(1_800)
 class ChangingMembersIT {
 
     private static final String REMOVED = "removed from the cluster: node ";

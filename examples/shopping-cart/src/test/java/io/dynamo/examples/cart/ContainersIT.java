@@ -48,6 +48,7 @@ class ContainersIT {
             cluster.resume("c");
             adds.assertNothingIsLost("one stands still");
 
+            // They change their network one after the other, so each is alone for a moment and refuses requests.
             cluster.cutOff("d", "f");
             adds.awaitMoreThrough("a", "d");
             cluster.reconnect("d", "f");

@@ -80,6 +80,7 @@ final class SteadyAdds implements AutoCloseable {
     private void refusedBy(String id, String what) {
         if (cluster.ids().contains(id)) {
             refused.add(what);
+            System.out.println("refused: " + what);
         }
     }
 
