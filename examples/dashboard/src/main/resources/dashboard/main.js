@@ -26,7 +26,7 @@ const PAUSE = 5000; // milliseconds without a request of others, after which the
 
 const tall = matchMedia("(min-height: 940px) and (min-width: 1000px)");
 const cluster = new Cluster();
-const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, tour: 0, step: 0, busy: false, doing: "" };
+const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, tour: 0, step: 0, busy: false, doing: "", ownersSaid: "" };
 let ring, trace, tours, members;
 
 // --- what a person can do
@@ -55,10 +55,16 @@ const openKey = (key) => (page.opening = attempt(async () => {
   render();
 }));
 
+/** Said again if the owners change before anything else is said. */
+function sayOwners() {
+  say(`${and(cluster.primaries(page.key))} ${cluster.keys.has(page.key) ? "" : "will "}keep ${page.key}`, `Its place on the ring decides that: the next ${["", "one", "two", "three", "four", "five"][cluster.config.n] ?? cluster.config.n} nodes clockwise.`);
+  page.ownersSaid = cluster.primaries(page.key).join();
+}
+
 function welcome() {
   trace.forget();
   $("again").hidden = true;
-  say(`${and(cluster.primaries(page.key))} ${cluster.keys.has(page.key) ? "" : "will "}keep ${page.key}`, `Its place on the ring decides that: the next ${["", "one", "two", "three", "four", "five"][cluster.config.n] ?? cluster.config.n} nodes clockwise.`);
+  sayOwners();
   const sign = (look, text) => h("li", {}, h("span", { class: "sample" }, look), text);
   $("trace").replaceChildren(h("ul", { class: "legend" },
     sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
@@ -230,12 +236,14 @@ function movementWords({ kind, messages, count }) {
 }
 
 function say(title, text) {
+  page.ownersSaid = "";
   $("said").replaceChildren(h("h2", {}, title), h("p", {}, text));
 }
 
 // --- drawing
 
 function render() {
+  if (page.ownersSaid && page.ownersSaid !== cluster.primaries(page.key).join()) sayOwners();
   renderHealth();
   renderTunables();
   renderWorkload();

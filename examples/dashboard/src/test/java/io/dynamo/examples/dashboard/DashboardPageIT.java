@@ -94,6 +94,19 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
+    @Test
+    void ownersOfTheKey_areNamedAnew_afterSomebodyElseAddsANode() {
+        try (DashboardServer growing =
+                        DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, growing);
+            assertThat(page.locator("#said h2")).hasText("E, A and B will keep cart_42");
+            page.evaluate("fetch('api/nodes', { method: 'POST' }).then(answer => answer.status)");
+            assertThat(page.locator("#said h2")).hasText("F, A and B will keep cart_42");
+        }
+        assertThat(faults).isEmpty();
+    }
+
     /** On a cluster of its own, as the others expect each key where five nodes put it at first. */
     @Test
     void sixthNode_joinsAndLeaves() {
