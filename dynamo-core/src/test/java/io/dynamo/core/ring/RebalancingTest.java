@@ -153,7 +153,7 @@ class RebalancingTest {
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void leave_ofAnyMemberOfAGrownCluster_copiesLittleMoreThanItHad(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
-        for (int nodes = 4; nodes <= 12; nodes++) {
+        for (int nodes = 4; nodes <= 16; nodes++) {
             placement = Rebalancing.of(placement, inTurn(nodes, zones), N);
             for (RingMember leaving : placement.members()) {
                 List<RingMember> rest = new ArrayList<>(placement.members());

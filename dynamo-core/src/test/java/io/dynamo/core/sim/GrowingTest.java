@@ -191,6 +191,19 @@ class GrowingTest extends GrowingCluster {
         assertThat(lists()).isEqualTo(before);
     }
 
+    /** About 25 MB move, and each of the two nodes may transfer 1 MiB a second. */
+    @Test
+    void join_keepsToTheRateOfBackgroundWork() {
+        open(1, 1);
+        for (int key = 0; key < 1_000; key++) {
+            cluster.await(notes("a").put("k" + key, "x".repeat(50_000), Context.none()), LIMIT);
+        }
+        Duration begun = cluster.now();
+        cluster.join();
+        awaitSettled();
+        assertThat(cluster.now().minus(begun)).isGreaterThan(SECOND.multipliedBy(10));
+    }
+
     @Test
     void join_alsoWhereFramesTakeLong() {
         Duration delay = Duration.ofMillis(250);
