@@ -18,6 +18,7 @@ class HostNameIT {
     @Test
     void hostThatGetsAnotherAddress_isReached() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving\n");
+        Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djdk.net.hosts.file=" + hosts,
@@ -26,11 +27,12 @@ class HostNameIT {
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         HostNameIT.class.getName(),
                         hosts.toString())
-                .inheritIO()
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
                 .start();
         try {
             assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(process.exitValue()).isZero();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             process.destroyForcibly();
         }

@@ -65,6 +65,21 @@ class SilentLinkIT {
     }
 
     @Test
+    void peerThatAnswersLate_getsTheFramesThatWaited() throws Exception {
+        Traffic traffic = new Traffic();
+        try (GrpcTransport to = GrpcTransports.open("red", "b");
+                GrpcTransport from = GrpcTransports.open("red", "a", "connect-timeout", "30s");
+                SilentProxy between = new SilentProxy(to.start(traffic).port())) {
+            from.start(frame -> {});
+            Address address = new Address("127.0.0.1", between.port());
+            between.silent(true);
+            traffic.neverArrivesFrom(from, address, () -> true);
+            between.silent(false);
+            assertThat(traffic.arrivesFrom(from, address)).isPositive();
+        }
+    }
+
+    @Test
     void nodeThatAcceptsAndNeverSpeaks_isGivenUpByClients() throws Exception {
         int port = FreePorts.inARow(1);
         try (SilentProxy between = new SilentProxy(port);

@@ -6,6 +6,7 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.awaitility.Awaitility;
 final class Traffic implements Transport.Receiver {
 
     private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+    private byte calls;
 
     @Override
     public void receive(Frame frame) {
@@ -26,17 +28,26 @@ final class Traffic implements Transport.Receiver {
         return received.size();
     }
 
-    /** Sends until a frame arrives. */
-    void arrivesFrom(Transport from, Address to) throws InterruptedException {
-        received.clear();
+    /**
+     * Sends until a frame of this call arrives. Frames of earlier calls may come first: they wait while the sender
+     * connects.
+     *
+     * @return how many other frames came first
+     */
+    int arrivesFrom(Transport from, Address to) throws InterruptedException {
+        byte[] frame = {1, 2, ++calls};
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-        byte[] got = null;
-        while (got == null) {
+        int others = 0;
+        while (true) {
             assertThat(System.nanoTime()).as("nothing arrived at %s", to).isLessThan(end);
-            from.send(to, Frame.of(new byte[] {1, 2, 3}));
-            got = received.poll(50, TimeUnit.MILLISECONDS);
+            from.send(to, Frame.of(frame));
+            byte[] got = received.poll(50, TimeUnit.MILLISECONDS);
+            if (Arrays.equals(got, frame)) {
+                return others;
+            } else if (got != null) {
+                others++;
+            }
         }
-        assertThat(got).containsExactly(1, 2, 3);
     }
 
     /** Goes on sending until something else is so, and then some: nothing may arrive. */
