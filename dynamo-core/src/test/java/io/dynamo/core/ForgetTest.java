@@ -8,6 +8,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.wire.CompareTreesRequest;
 import io.dynamo.core.wire.PurgeRequest;
 import io.dynamo.core.wire.PurgeRequest.Step;
 import io.dynamo.core.wire.PutReplicaRequest;
@@ -280,6 +281,35 @@ class ForgetTest {
                 }
                 assertThat(forgotten(cluster, missing)).isEqualTo(1);
             }
+        }
+    }
+
+    @Test
+    void recoveryThatCopiesPrunedEntriesFirst_endsOnlyWithTheNewestVersion() {
+        try (TestCluster cluster = cluster(3)) {
+            String first = firstOwner(cluster, "k");
+            String wiped = cluster.preferenceList("k").get(1);
+            String behind = cluster.preferenceList("k").get(2);
+            runs(cluster, first, "k", 5);
+            Predicate<TestNetwork.Sent> missed = isStep(Step.COMMIT)
+                    .or(message -> message.is(PutReplicaRequest.class))
+                    .and(message -> message.to().equals(behind));
+            cluster.network.lose(missed);
+            cluster.time.runUntil(() -> forgotten(cluster, first) == 1, LONG_ENOUGH);
+            cluster.text(first).put("k", "newest", cluster.text(first).get("k").context());
+            cluster.network.lose(missed.or(message -> message.message() instanceof CompareTreesRequest compare
+                    && compare.partition() == partition("k")
+                    && message.to().equals(first)));
+            cluster.kill(wiped);
+            cluster.changeEngine(wiped, new TestEngine());
+            cluster.start(wiped);
+            cluster.time.run(Duration.ofSeconds(30));
+
+            cluster.network.lose(missed);
+            cluster.time.runUntil(() -> cluster.node(wiped).view().recovery().isEmpty(), LONG_ENOUGH);
+
+            assertThat(forgotten(cluster, wiped)).isEqualTo(1);
+            assertThat(cluster.values(wiped, "k")).containsExactly("newest");
         }
     }
 

@@ -145,8 +145,11 @@ final class RecordSync {
                 return;
             }
             Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, known, answer.set());
-            // If vector entries are removed, the versions are compared only by the next exchange.
-            isAllThere &= answer.forgotten().isEmpty() && (missed == null || missed.isPurge());
+            if (!answer.forgotten().isEmpty() || missed != null && !missed.isPurge()) {
+                // Only vector entries are removed now: the next exchange compares the versions.
+                isAllHere = false;
+                isAllThere = false;
+            }
             if (answer.purged()) {
                 remove(Tombstones.Candidate.toPurge(key, known));
             } else if (!answer.forgotten().isEmpty()) {
