@@ -88,7 +88,8 @@ final class Exchange {
         return partition == other && startNanos - beforeNanos <= 0;
     }
 
-    void start() {
+    /** Sends the roots. With {@code rebuild}, the other owner builds its trees anew before it compares them. */
+    void start(boolean rebuild) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);
         if (own == null) {
             end(State.BUSY, 0);
@@ -103,7 +104,7 @@ final class Exchange {
         here = antiEntropy.context.summary(own, partition, peer.id());
         hashes += roots.size();
         calls.ask(
-                (id, micros) -> new CompareTreesRequest(id, partition, Digest.FORMAT, roots, micros),
+                (id, micros) -> new CompareTreesRequest(id, partition, Digest.FORMAT, roots, rebuild, micros),
                 CompareTreesResponse.class,
                 this::compared);
     }

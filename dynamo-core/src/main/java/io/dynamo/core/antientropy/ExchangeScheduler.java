@@ -43,7 +43,8 @@ final class ExchangeScheduler {
 
     private record Pair(int partition, String peer) {}
 
-    private record Request(int partition, Peer peer, long settleNanos, Consumer<ExchangeResult> done) {}
+    private record Request(
+            int partition, Peer peer, long settleNanos, boolean rebuild, Consumer<ExchangeResult> done) {}
 
     ExchangeScheduler(AntiEntropy antiEntropy, int number) {
         this.antiEntropy = antiEntropy;
@@ -76,7 +77,8 @@ final class ExchangeScheduler {
     }
 
     void compareNow(int partition, Consumer<ExchangeResult> done) {
-        others(partition).forEach(peer -> requested.add(new Request(partition, peer, Exchange.SETTLE_NANOS, done)));
+        others(partition)
+                .forEach(peer -> requested.add(new Request(partition, peer, Exchange.SETTLE_NANOS, false, done)));
         startNext();
     }
 
@@ -122,9 +124,12 @@ final class ExchangeScheduler {
         startNext();
     }
 
-    /** Compares a partition with one owner without waiting for writes on their way: it is known to differ. */
-    void compareAtOnce(int partition, Peer peer, Consumer<ExchangeResult> done) {
-        requested.add(new Request(partition, peer, 0, done));
+    /**
+     * Compares a partition with one owner without waiting for writes on their way: it is known to differ. With {@code
+     * rebuild}, that owner builds its trees anew first.
+     */
+    void compareAtOnce(int partition, Peer peer, boolean rebuild, Consumer<ExchangeResult> done) {
+        requested.add(new Request(partition, peer, 0, rebuild, done));
         startNext();
     }
 
@@ -169,6 +174,7 @@ final class ExchangeScheduler {
                         pair.partition(),
                         peer,
                         Exchange.SETTLE_NANOS,
+                        false,
                         result -> due.put(pair, runtime.nanoTime() + pause(result.state()))));
             }
             startNextLater();
@@ -188,7 +194,7 @@ final class ExchangeScheduler {
             startNextLater();
         });
         running.add(exchange[0]);
-        exchange[0].start();
+        exchange[0].start(what.rebuild());
     }
 
     private void tell(Request what, Exchange exchange, ExchangeResult result) {

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,8 @@ final class PartitionRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRecovery.class);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** After so many exchanges without a confirmation, a tree of either owner may stem from damaged digests. */
+    private static final int ATTEMPTS_BEFORE_REBUILD = 3;
 
     private final AntiEntropy antiEntropy;
     private final ExchangeScheduler scheduler;
@@ -38,8 +41,8 @@ final class PartitionRecovery {
     private final Map<Integer, List<Peer>> open = new TreeMap<>();
     // The owners with which it was compared, and on which data directories they were.
     private final Map<Integer, List<Compared>> done = new TreeMap<>();
-    // The last complete exchange with each owner that has still to confirm a partition, by its id.
-    private final Map<Integer, Map<String, ExchangeResult>> unconfirmed = new TreeMap<>();
+    // The owners that have still to confirm a partition, by id.
+    private final Map<Integer, Map<String, Unconfirmed>> unconfirmed = new TreeMap<>();
     // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
     private int restarts;
     // Partitions of which another owner had kept its data.
@@ -56,6 +59,23 @@ final class PartitionRecovery {
 
         boolean isLost() {
             return copy != peer.copy();
+        }
+    }
+
+    /** The complete exchanges with one owner that have not confirmed a partition. */
+    private static final class Unconfirmed {
+        @Nullable
+        ExchangeResult last;
+
+        int count;
+
+        /** Returns whether both owners should build their trees anew, and then counts from zero. */
+        boolean takeRebuild() {
+            boolean isDue = count >= ATTEMPTS_BEFORE_REBUILD;
+            if (isDue) {
+                count = 0;
+            }
+            return isDue;
         }
     }
 
@@ -124,8 +144,13 @@ final class PartitionRecovery {
         running += reachable.size();
         reachable.forEach(peer -> {
             Compared with = new Compared(peer, peer.copy(), restarts);
-            scheduler.compareAtOnce(partition, peer, result -> {
+            boolean rebuild = unconfirmed(partition, peer).takeRebuild();
+            scheduler.compareAtOnce(partition, peer, rebuild, result -> {
                 running--;
+                if (rebuild) {
+                    // Not earlier: without trees of its own, this node sends no request.
+                    antiEntropy.trees.forget(partition);
+                }
                 compared(partition, with, result);
                 compareNext();
             });
@@ -141,8 +166,7 @@ final class PartitionRecovery {
         if (!result.hasAll() || with.isLost() || with.restart() != restarts) {
             return;
         }
-        if (needsConfirmation(partition, result)
-                && !result.isConfirmed(unconfirmed(partition).get(with.peer().id()))) {
+        if (needsConfirmation(partition, result) && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
             awaitConfirmation(partition, with.peer(), result);
         } else {
             others(partition).remove(with.peer());
@@ -161,8 +185,10 @@ final class PartitionRecovery {
                 && !(recovery.isAfterLoss() && result.state() == ExchangeResult.State.TAKEN);
     }
 
-    private Map<String, ExchangeResult> unconfirmed(int partition) {
-        return unconfirmed.computeIfAbsent(partition, ignored -> new TreeMap<>());
+    private Unconfirmed unconfirmed(int partition, Peer peer) {
+        return unconfirmed
+                .computeIfAbsent(partition, ignored -> new TreeMap<>())
+                .computeIfAbsent(peer.id(), ignored -> new Unconfirmed());
     }
 
     /** Asks again right after the records were copied; if that does not do, in the next round. */
@@ -170,22 +196,20 @@ final class PartitionRecovery {
         if (result.state() == ExchangeResult.State.TAKEN) {
             return;
         }
-        ExchangeResult earlier = unconfirmed(partition).put(peer.id(), result);
-        if (earlier == null && !Objects.equals(round.peekFirst(), partition)) {
+        Unconfirmed attempts = unconfirmed(partition, peer);
+        if (attempts.last == null && !Objects.equals(round.peekFirst(), partition)) {
             round.addFirst(partition);
-        } else if (result.equals(earlier)) {
-            // Nothing has changed: a tree may have been built from a damaged digest.
-            antiEntropy.trees.forget(partition);
-            if (!hasWarned) {
-                hasWarned = true;
-                LOG.warn(
-                        "node {}: the change waits, as {} does not confirm partition {}: it has {}, this node {}",
-                        antiEntropy.context.shared().self().id(),
-                        peer.id(),
-                        partition,
-                        result.there(),
-                        result.here());
-            }
+        }
+        attempts.last = result;
+        if (++attempts.count == ATTEMPTS_BEFORE_REBUILD && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "node {}: the change waits, as {} does not confirm partition {}: it has {}, this node {}",
+                    antiEntropy.context.shared().self().id(),
+                    peer.id(),
+                    partition,
+                    result.there(),
+                    result.here());
         }
     }
 

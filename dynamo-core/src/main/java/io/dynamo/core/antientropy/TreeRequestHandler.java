@@ -45,6 +45,9 @@ final class TreeRequestHandler {
         if (request.format() != Digest.FORMAT) {
             return told(request, State.OTHER_FORMAT, List.of(), PartitionSummary.EMPTY);
         }
+        if (request.rebuild()) {
+            antiEntropy.trees.forget(request.partition());
+        }
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
         if (own == null) {
             return told(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);

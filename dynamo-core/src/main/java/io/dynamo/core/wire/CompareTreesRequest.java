@@ -10,9 +10,11 @@ import java.util.List;
  * @param partition the partition
  * @param format the version of the digest function
  * @param roots the sender's roots of the stores that both replicas own
+ * @param rebuild whether the responder must build its trees anew first, as they may be wrong
  * @param timeoutMicros how long the sender waits
  */
-public record CompareTreesRequest(long request, int partition, int format, List<Root> roots, long timeoutMicros)
+public record CompareTreesRequest(
+        long request, int partition, int format, List<Root> roots, boolean rebuild, long timeoutMicros)
         implements Message.Request {
 
     /**

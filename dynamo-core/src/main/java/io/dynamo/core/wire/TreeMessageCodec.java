@@ -34,6 +34,7 @@ final class TreeMessageCodec {
                     .setRequest(compare.request())
                     .setPartition(compare.partition())
                     .setFormat(compare.format())
+                    .setRebuild(compare.rebuild())
                     .setTimeoutMicros(compare.timeoutMicros());
             compare.roots()
                     .forEach(root -> body.addRoots(Wire.StoreRoot.newBuilder()
@@ -159,7 +160,7 @@ final class TreeMessageCodec {
             roots.add(new CompareTreesRequest.Root(root.getStore(), digest(root.getDigest())));
         }
         return new CompareTreesRequest(
-                in.getRequest(), in.getPartition(), in.getFormat(), roots, in.getTimeoutMicros());
+                in.getRequest(), in.getPartition(), in.getFormat(), roots, in.getRebuild(), in.getTimeoutMicros());
     }
 
     private static LeafResponse leafResponse(Wire.LeafResponse in) {

@@ -67,6 +67,27 @@ class ConfirmationTest extends GrowingCluster {
     /** The keys are written again, so that the disk is right and only the trees in memory are wrong. */
     @Test
     void treesThatWereBuiltWithoutDigests_areBuiltAgain_andTheChangeEnds() {
+        joinBesideWrongTrees();
+        for (int key = 0; key < KEYS; key++) {
+            Context seen = cluster.await(notes("a").get("k" + key), LIMIT).context();
+            cluster.await(notes("a").put("k" + key, "k", seen), LIMIT);
+        }
+        awaitSettled();
+        assertHas("k");
+    }
+
+    /** The sender sees nothing wrong then: its roots change, and the receiver counts more than it does. */
+    @Test
+    void wrongTreesOfTheSender_areBuiltAgain_whileClientsWrite() {
+        joinBesideWrongTrees();
+        for (int key = 0; key < KEYS; key++) {
+            overwriteForEver("k" + key, Duration.ofMillis(200));
+        }
+        awaitSettled();
+    }
+
+    /** The first member builds its trees without digests. Nothing can be compared for ten more seconds. */
+    private void joinBesideWrongTrees() {
         open(1, 1);
         write("k");
         VirtualDisk disk = cluster.machine("a").disk;
@@ -80,12 +101,6 @@ class ConfirmationTest extends GrowingCluster {
                         && MessageFrame.open(frame).message() instanceof CompareTreesResponse);
         cluster.join();
         cluster.run(Duration.ofSeconds(20));
-        for (int key = 0; key < KEYS; key++) {
-            Context seen = cluster.await(notes("a").get("k" + key), LIMIT).context();
-            cluster.await(notes("a").put("k" + key, "k", seen), LIMIT);
-        }
-        awaitSettled();
-        assertHas("k");
     }
 
     /** Frames take so long that writes to each partition are on their way at any moment. */
@@ -95,17 +110,17 @@ class ConfirmationTest extends GrowingCluster {
                 0, 0, Duration.ofMillis(20), Duration.ofMillis(60), 0, false, 0, 0, 4 << 20);
         open(profile(3, 3).with(slow));
         for (int key = 0; key < KEYS; key++) {
-            overwriteForEver("k" + key);
+            overwriteForEver("k" + key, Duration.ofMillis(1));
         }
         cluster.join();
         awaitSettled();
     }
 
-    private void overwriteForEver(String key) {
+    private void overwriteForEver(String key, Duration pause) {
         var unused = notes("a")
                 .get(key)
                 .thenCompose(read -> notes("a").put(key, "busy", read.context()))
-                .whenComplete((written, failure) -> cluster.after(Duration.ofMillis(1), () -> overwriteForEver(key)));
+                .whenComplete((written, failure) -> cluster.after(pause, () -> overwriteForEver(key, pause)));
     }
 
     /** Computes the summaries from the records, without the node's Merkle trees. */

@@ -131,7 +131,7 @@ class MessageCodecTest {
                 new Rejection(15, Rejection.Reason.HINTS_FULL, "why")));
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
-        samples.addAll(List.of(ofAMovedMember(), ofAConfirmedPartition()));
+        samples.addAll(List.of(ofAMovedMember(), ofAConfirmedPartition(), ofAnUnconfirmedPartition()));
         return samples;
     }
 
@@ -284,13 +284,18 @@ class MessageCodecTest {
         return new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), false, summary);
     }
 
+    private static Message ofAnUnconfirmedPartition() {
+        return new CompareTreesRequest(18, 255, 1, List.of(), true, 1_000_000);
+    }
+
     private static List<Message> ofTrees() {
         Digest digest = new Digest(0x4142_4344_4546_4748L, 0x5152_5354_5556_5758L);
         TreeNodeId treeNodeId = TreeNodeId.ROOT.child(15).child(1);
         TreeNode node = new TreeNode("carts", treeNodeId, Collections.nCopies(TreeNodeId.FAN_OUT, digest));
         TreeNode leaf = new TreeNode("carts", TreeNodeId.ROOT, List.of());
         List<Message> samples = new ArrayList<>(List.of(
-                new CompareTreesRequest(18, 255, 1, List.of(new CompareTreesRequest.Root("carts", digest)), 1_000_000),
+                new CompareTreesRequest(
+                        18, 255, 1, List.of(new CompareTreesRequest.Root("carts", digest)), false, 1_000_000),
                 new SubtreesRequest(19, "carts", 255, List.of(TreeNodeId.ROOT, treeNodeId), 1_000_000),
                 new SubtreesResponse(19, List.of(node)),
                 new LeafRequest(20, "carts", 255, treeNodeId, new byte[0], 256, 1_000_000),
