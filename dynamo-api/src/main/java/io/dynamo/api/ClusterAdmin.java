@@ -94,7 +94,7 @@ public interface ClusterAdmin {
     record Member(String id, String address, String zone, boolean isLeaving, int copying) {}
 
     /**
-     * A partition that moves.
+     * A partition that moves. N is that of the store whose N changes, or else the default.
      *
      * @param partition its number
      * @param from its present owners: the first N nodes of the preference list
