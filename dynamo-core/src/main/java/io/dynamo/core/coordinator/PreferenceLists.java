@@ -3,6 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -57,6 +58,14 @@ final class PreferenceLists {
     /** Returns the lists of the present routing table. */
     List<PreferenceList> present() {
         return lists.subList(present, lists.size());
+    }
+
+    /** Returns the owners in all lists but the first. */
+    List<Peer> laterOwners() {
+        return lists.stream()
+                .skip(1)
+                .flatMap(list -> Arrays.stream(list.peers(), 0, list.owners()))
+                .toList();
     }
 
     /** Returns whether a node is an owner in a present list. */

@@ -332,6 +332,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 ask(call);
             }
         }
+        // Next owners that were not up at first were left out.
+        for (Peer peer : lists.laterOwners()) {
+            if (peer.isLinked() && callTo(peer) == null) {
+                ask(peer);
+            }
+        }
     }
 
     private boolean ask(Peer peer) {
@@ -400,16 +406,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Returns what is missing; null if the quorum is reached. */
     final @Nullable Shortfall lacks() {
-        for (PreferenceList list : lists.all()) {
-            int primaries = countedPrimaries(list);
-            int all = primaries + countedFallbacks(list);
-            int needed = list.within(required);
-            int owners = list.within(requiredPrimaries);
-            if (all < needed || primaries < owners) {
-                return all < needed ? new Shortfall(needed, all, false) : new Shortfall(owners, primaries, true);
-            }
-        }
-        return null;
+        return Shortfall.inAny(this);
     }
 
     /** Returns whether the request may succeed now that the quorum is reached. */

@@ -22,6 +22,29 @@ record Shortfall(int required, int counted, boolean ofPrimaries) {
         return missing == null ? new Shortfall(request.required, 0, false) : missing;
     }
 
+    /** Returns what a request lacks in the first list that has not given its quorum; null if all have. */
+    static @Nullable Shortfall inAny(QuorumRequest request) {
+        for (PreferenceList list : request.lists.all()) {
+            Shortfall missing = in(request, list);
+            if (missing != null) {
+                return missing;
+            }
+        }
+        return null;
+    }
+
+    /** Returns what a request lacks in one of its preference lists; null if that has given its quorum. */
+    static @Nullable Shortfall in(QuorumRequest request, PreferenceList list) {
+        int primaries = request.countedPrimaries(list);
+        int all = primaries + request.countedFallbacks(list);
+        int needed = list.within(request.required);
+        if (all < needed) {
+            return new Shortfall(needed, all, false);
+        }
+        int owners = list.within(request.requiredPrimaries);
+        return primaries < owners ? new Shortfall(owners, primaries, true) : null;
+    }
+
     /** Returns the failure of the request, which names the option that it did not meet. */
     QuorumException failure(String operation, Outcome outcome, List<ReplicaAnswer> answers, @Nullable WriteId id) {
         String option = ofPrimaries ? " with " + (id == null ? "pr" : "pw") + " = " + required : "";

@@ -296,13 +296,13 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * A cluster of fewer than W members has no fallback for a node that joins. So a write waits within its timeout until
-     * that node has opened.
+     * A small cluster has no fallback for nodes that join: its members own the key themselves. So a write that has the quorum
+     * of its first list waits within its timeout until these nodes have opened.
      */
     @Override
     long againNanos() {
-        boolean isTooSmall = lists.all().size() > 1 && lists.first().peers().length < required;
-        return isTooSmall && localFailure == null ? (deadlineNanos - startNanos) / JOINING_TRIES : 0;
+        boolean isWaiting = lists.all().size() > 1 && Shortfall.in(this, lists.first()) == null && lacks() != null;
+        return isWaiting && localFailure == null ? (deadlineNanos - startNanos) / JOINING_TRIES : 0;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Placement;
 import java.time.Duration;
@@ -33,6 +34,15 @@ abstract class GrowingCluster {
 
     void start(int nodes, int n) {
         open(nodes, n);
+        load = new SteadyLoad(cluster);
+        cluster.run(Duration.ofSeconds(5));
+    }
+
+    /** One member with the default quorums, which only a larger cluster can fill. */
+    void startAlone() {
+        open(1, 1);
+        change("a", state -> state.quorum(new StoreQuorum("notes", 1, 1, 1), new StoreQuorum("notes", 3, 2, 2)));
+        awaitSettled();
         load = new SteadyLoad(cluster);
         cluster.run(Duration.ofSeconds(5));
     }

@@ -331,27 +331,6 @@ class GrowingTest extends GrowingCluster {
         end("N = 1 beside N = 2");
     }
 
-    /** One member with the default quorums, which only a larger cluster can fill. */
-    private void startAlone() {
-        open(1, 1);
-        change("a", state -> state.quorum(new StoreQuorum("notes", 1, 1, 1), new StoreQuorum("notes", 3, 2, 2)));
-        awaitSettled();
-        load = new SteadyLoad(cluster);
-        cluster.run(Duration.ofSeconds(5));
-    }
-
-    /** With W = 2 a write needs the second member, and no fallback can take its place. */
-    @Test
-    void secondMember_thatOpensSlowly_delaysWrites_butNoneIsRefused() {
-        startAlone();
-        String second = cluster.join();
-        cluster.runUntil(() -> cluster.members().latest().phase() == Phase.COPYING, LIMIT);
-        cluster.pause(second, SECOND.dividedBy(2));
-        awaitSettled();
-        end("a second member");
-        assertThat(load.failed).isEmpty();
-    }
-
     @Test
     void formerOwner_tellsThatItHasDeletedAWatchedKey() {
         open(3, 3);
