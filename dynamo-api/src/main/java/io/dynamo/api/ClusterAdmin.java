@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * joins by itself: open it with {@code cluster.seeds}. Closing a node is a pause, and moves no data.
  *
  * <pre>{@code
- * node.admin().plan(MemberChange.leave("d")).moves();                          // what would move
+ * node.admin().plan(MemberChange.leave("d")).toCompletableFuture().join();     // what would move
  * node.admin().change(MemberChange.leave("d")).toCompletableFuture().join();   // returns when d may be stopped
  * node.admin().change(new StoreQuorum("cart", 3, 2, 2));                       // N = 3, R = 2, W = 2 on all nodes
  * }</pre>
@@ -25,21 +25,23 @@ public interface ClusterAdmin {
     Membership members();
 
     /**
-     * Shows what a change would move, and changes nothing.
+     * Shows what a change would move, and changes nothing. It asks an owner of each moving partition for its size, which
+     * takes 12 s at most.
      *
      * @param change the change
-     * @return the members and moves at its beginning
-     * @throws IllegalArgumentException if the change is not possible, such as the departure of the last member
+     * @return the members and moves at its beginning. Completed exceptionally with an {@link IllegalArgumentException} if the
+     *     change is not possible, such as the departure of the last member
      */
-    Membership plan(ClusterChange change);
+    CompletionStage<Membership> plan(ClusterChange change);
 
     /**
      * Changes the cluster. Clients can read and write all the time. If a command is repeated, it waits for the same end.
+     * A join begins when the new node is opened, with its own weight and zone; this waits ten minutes for that.
      *
      * @param change the change
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible; with a {@link java.util.concurrent.CancellationException}
-     *     if it was aborted; with a {@link SecurityException} if the certificate of a remote client does not allow changes; or
+     *     if it was aborted, or the new node did not come; with a {@link SecurityException} if the certificate of a remote client does not allow changes; or
      *     with an {@link IllegalStateException} if its end is not known, as when no majority of the members agrees within 20 s. A
      *     remote client tries each member for that long
      */
@@ -94,13 +96,18 @@ public interface ClusterAdmin {
     record Member(String id, String address, String zone, boolean isLeaving, int copying) {}
 
     /**
-     * A partition that moves. N is that of the store whose N changes, or else the default.
+     * A partition that moves. If stores differ in N, it has a move for each N whose owners change.
+     *
+     * <p>Only a plan has keys and bytes; they are 0 otherwise. They are counted by one owner, up to 1,024 keys and 4 MiB of
+     * a store in the partition, and estimated from a sample above that. If no owner answers, they are the mean of the other
+     * partitions.
      *
      * @param partition its number
+     * @param stores the stores with this N; the empty name stands for all that have no N of their own
      * @param from its present owners: the first N nodes of the preference list
      * @param to its next owners
-     * @param keys about how many keys each new owner copies: the mean of the partitions of the node that was asked
-     * @param bytes about how many bytes that is, as stored
+     * @param keys how many keys of these stores each new owner copies, with deleted ones that are not purged yet
+     * @param bytes how many bytes that is, without compression
      */
-    record Move(int partition, List<String> from, List<String> to, long keys, long bytes) {}
+    record Move(int partition, List<String> stores, List<String> from, List<String> to, long keys, long bytes) {}
 }

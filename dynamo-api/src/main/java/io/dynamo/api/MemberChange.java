@@ -40,7 +40,7 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
 
     /** The kinds of changes. */
     public enum Kind {
-        /** A new node gets its share. Only for a plan: the node itself joins when it opens with {@code cluster.seeds}. */
+        /** A new node gets its share. The change begins when that node opens with {@code cluster.seeds}. */
         JOIN,
         /** A member hands its partitions over. It may be stopped when the change has ended. */
         LEAVE,
@@ -53,7 +53,7 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
     }
 
     /**
-     * Creates the change in which a node joins, for a plan.
+     * Creates the change in which a node joins.
      *
      * @param node the id of the new node
      * @return the change
@@ -63,7 +63,7 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
     }
 
     /**
-     * Creates the change in which a node with a weight and a zone joins, for a plan.
+     * Creates the change in which a node with a weight and a zone joins.
      *
      * @param node the id of the new node
      * @param weight its {@code node.weight}, 1 to 1,000

@@ -11,8 +11,8 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
-import io.dynamo.core.ring.Placement;
-import java.util.Arrays;
+import io.dynamo.core.wire.SizeResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /** Changes the cluster through one node. Thread: any. */
 final class EmbeddedAdmin implements ClusterAdmin {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final NodeCore core;
     // Fails when the node is closed: nobody would tell of the end of a change then.
@@ -42,19 +42,32 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     @Override
-    public Membership plan(ClusterChange change) {
+    public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return shown(successor(core.membership().state(), change));
+        core.limit().stack().check();
+        // Not on the caller's thread, which may be one of the network: choosing the next owners can take seconds.
+        return unlessClosed(CompletableFuture.supplyAsync(
+                        () -> successor(core.membership().state(), change),
+                        core.runtime().callbacks())
+                .thenCompose(this::sized));
+    }
+
+    private CompletableFuture<Membership> sized(ClusterState next) {
+        List<Integer> moving =
+                shown(next).moves().stream().map(Move::partition).distinct().toList();
+        return core.sizes(moving)
+                .thenApplyAsync(sizes -> shown(next, sizes), core.runtime().callbacks());
     }
 
     @Override
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
-            throw new IllegalArgumentException("a node joins by itself: open " + join.node() + " with cluster.seeds");
-        }
         core.limit().stack().check();
         CompletableFuture<Membership> ended = new CompletableFuture<>();
+        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
+            awaitStart(join, core.runtime().nanoTime() + START_NANOS, ended);
+            return unlessClosed(ended);
+        }
         var unused = core.membership().change(state -> successor(state, change)).whenComplete((state, failure) -> {
             if (failure == null) {
                 awaitEnd(change, state.number(), ended);
@@ -62,8 +75,26 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 ended.completeExceptionally(failure);
             }
         });
-        return ended.applyToEitherAsync(
+        return unlessClosed(ended);
+    }
+
+    private CompletionStage<Membership> unlessClosed(CompletableFuture<Membership> answer) {
+        return answer.applyToEitherAsync(
                 closed, Function.identity(), core.runtime().callbacks());
+    }
+
+    /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
+    private void awaitStart(MemberChange join, long endNanos, CompletableFuture<Membership> ended) {
+        ClusterState state = core.membership().state();
+        ClusterState.Member member = state.member(join.node());
+        if (member != null && member.standing() == Standing.JOINED) {
+            awaitEnd(join, state.number(), ended);
+        } else if (core.runtime().nanoTime() - endNanos > 0) {
+            ended.completeExceptionally(new CancellationException(
+                    "node " + join.node() + " has not joined within ten minutes: open it with cluster.seeds"));
+        } else {
+            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(join, endNanos, ended));
+        }
     }
 
     /** Ends the waiting for changes. */
@@ -151,7 +182,8 @@ final class EmbeddedAdmin implements ClusterAdmin {
         return switch (asked.kind()) {
             case LEAVE -> !isMember(asked.node(), now);
             case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
-            case JOIN, REMOVE, ABORT -> true;
+            case JOIN -> isMember(asked.node(), now);
+            case REMOVE, ABORT -> true;
         };
     }
 
@@ -160,6 +192,10 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     private Membership shown(ClusterState state) {
+        return shown(state, Collections.emptyMap());
+    }
+
+    private Membership shown(ClusterState state, Map<Integer, SizeResponse> sizes) {
         List<Member> members = state.members().stream()
                 .filter(member -> member.standing() != Standing.REMOVED)
                 .map(this::shown)
@@ -173,7 +209,9 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 state.number(),
                 phase,
                 members,
-                state.owners() == state.latest() ? List.of() : moves(state.owners(), state.latest()),
+                state.owners() == state.latest()
+                        ? List.of()
+                        : new Moves(settings(), state.owners(), state.latest()).sized(sizes),
                 new Quorums(settings(), state.readers()).all());
     }
 
@@ -191,38 +229,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
         return new Member(member.id(), address, member.zone(), member.standing() == Standing.LEAVING, copying);
     }
 
-    /** Returns the moves of the store whose N changes, or else of stores without settings. */
-    private List<Move> moves(Placement from, Placement to) {
-        Quorums before = new Quorums(settings(), from);
-        StoreQuorum after = new Quorums(settings(), to)
-                .all().stream()
-                        .filter(quorum ->
-                                quorum.n() != before.of(quorum.store()).n())
-                        .findFirst()
-                        .orElse(before.of(""));
-        int n = before.of(after.store()).n();
-        Map<String, Long> stored = core.context().storage().engine().statistics();
-        int owned = core.membership()
-                .state()
-                .ownedBy(core.id(), settings()::replicasMax)
-                .cardinality();
-        long keys = stored.getOrDefault("records.estimated", 0L) / Math.max(1, owned);
-        long bytes = stored.getOrDefault("bytes", 0L) / Math.max(1, owned);
-        return IntStream.range(0, from.partitions())
-                .mapToObj(partition ->
-                        new Move(partition, owners(from, partition, n), owners(to, partition, after.n()), keys, bytes))
-                .filter(move -> !move.from().equals(move.to()))
-                .toList();
-    }
-
     private NodeSettings settings() {
         return core.context().settings();
-    }
-
-    private static List<String> owners(Placement placement, int partition, int n) {
-        return Arrays.stream(placement.preferenceList(partition))
-                .limit(n)
-                .mapToObj(member -> placement.members().get(member).id())
-                .toList();
     }
 }

@@ -2,10 +2,8 @@ package io.dynamo.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -13,12 +11,9 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.MemberChange;
-import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
@@ -110,7 +105,10 @@ class ClusterAdminTest {
     void plan_saysWhatMoves_andChangesNothing() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             DynamoNode node = cluster.node("a");
-            Membership plan = node.admin().plan(MemberChange.join("d"));
+            Membership plan = node.admin()
+                    .plan(MemberChange.join("d"))
+                    .toCompletableFuture()
+                    .join();
 
             assertThat(plan.moves()).isNotEmpty().allMatch(move -> move.to().contains("d"));
             assertThat(node.admin().members().members()).hasSize(3);
@@ -118,23 +116,19 @@ class ClusterAdminTest {
         }
     }
 
-    /** They are means, told before anything is copied; afterwards the new node has about that much. */
     @Test
-    void plan_saysHowManyKeysAndBytesMove() {
-        try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("cluster.partitions", 16))) {
-            for (int i = 0; i < 500; i++) {
-                store(cluster.node("a")).put("key" + i, "x".repeat(1_000), Context.none(), Option.w(3));
-            }
-            List<Move> moves =
-                    cluster.node("a").admin().plan(MemberChange.join("d")).moves();
-            DynamoNode d = cluster.add();
-            awaitMembers(d, 4);
-            Map<String, Long> copied = ((EmbeddedNode) d).storageFigures();
+    void join_waitsForTheNewNode_andEndsWhenItHasItsData() {
+        try (LocalCluster cluster = DynamoNode.local(3)) {
+            CompletableFuture<Membership> joined =
+                    cluster.node("a").admin().change(MemberChange.join("d")).toCompletableFuture();
+            assertThat(cluster.node("a").admin().members().members()).hasSize(3);
 
-            assertThat(moves.stream().mapToLong(Move::keys).sum())
-                    .isCloseTo(copied.get("records.estimated"), withinPercentage(10));
-            assertThat(moves.stream().mapToLong(Move::bytes).sum())
-                    .isCloseTo(copied.get("bytes"), withinPercentage(10));
+            cluster.add();
+
+            assertThat(joined.join().phase()).isEqualTo(Phase.STABLE);
+            assertThat(joined.join().members())
+                    .extracting(member -> member.id())
+                    .containsExactly("a", "b", "c", "d");
         }
     }
 
@@ -143,9 +137,12 @@ class ClusterAdminTest {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             DynamoNode node = cluster.node("a");
             assertThatThrownBy(() -> cluster.remove("a")).hasMessageContaining("is the last one");
-            assertThatThrownBy(() -> node.admin().plan(MemberChange.leave("a"))).hasMessageContaining("last member");
-            assertThatThrownBy(() -> node.admin().change(MemberChange.join("b")))
-                    .hasMessageContaining("cluster.seeds");
+            assertThatThrownBy(() -> node.admin()
+                            .plan(MemberChange.leave("a"))
+                            .toCompletableFuture()
+                            .join())
+                    .cause()
+                    .hasMessageContaining("last member");
         }
     }
 }

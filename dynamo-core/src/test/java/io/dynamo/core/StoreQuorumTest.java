@@ -170,14 +170,18 @@ class StoreQuorumTest {
         assertThatThrownBy(() -> new StoreQuorum("", 0, 1, 1))
                 .hasMessage("n = 0 for all other stores; allowed: 1 to 50");
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.pw", "2", "stores.old.clock-truncation", "10")) {
-            var admin = cluster.node("a").admin();
-            assertThatThrownBy(() -> admin.plan(new StoreQuorum("notes", 1, 1, 1)))
+            assertThat(refusal(cluster, new StoreQuorum("notes", 1, 1, 1)))
                     .hasMessage("n = 1; allowed: at least pw = 2, as configured");
-            assertThatThrownBy(() -> admin.plan(new StoreQuorum("old", 6, 1, 1)))
+            assertThat(refusal(cluster, new StoreQuorum("old", 6, 1, 1)))
                     .hasMessage("n = 6; allowed: at most 5, half of clock-truncation");
-            assertThatThrownBy(() -> admin.plan(new StoreQuorum("no name", 3, 1, 1)))
-                    .hasMessageContaining("letters, digits");
+            assertThat(refusal(cluster, new StoreQuorum("no name", 3, 1, 1))).hasMessageContaining("letters, digits");
         }
+    }
+
+    private static Throwable refusal(TestCluster cluster, StoreQuorum wanted) {
+        var plan = cluster.node("a").admin().plan(wanted).toCompletableFuture();
+        cluster.time.runUntil(plan::isDone, LIMIT);
+        return plan.handle((moves, failure) -> failure.getCause()).getNow(null);
     }
 
     @Test

@@ -17,7 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -33,13 +35,13 @@ public final class AdminCommand {
         HOST:PORT COMMAND, with the address of any member and one of these commands:
           members             the members, and what moves now
           add NEW [WEIGHT [ZONE]]
-                              how a new node joins, and what would move
+                              a new node joins; start it meanwhile, with the settings that this prints
           leave ID            a member hands its partitions over; stop it when this has ended
           replace ID NEW      a new node takes over the partitions of a member; start it meanwhile
           remove ID           a member is dead; stop its process first
           abort               takes the present change back
           quorum [NAME] N R W another N, R and W of a store, or of all that the configuration does not name
-          plan CHANGE         what one of the last five would move
+          plan CHANGE         what one of the last six would move
           stores              N, R and W of the stores
           keys STORE [START]  the keys of a store, or those that begin with START
           get STORE KEY       the value of a key
@@ -110,20 +112,18 @@ public final class AdminCommand {
     /** Returns what to do; null if the words are no command. */
     private @Nullable Action action(String seed, List<String> words) {
         ClusterChange change = change(words);
+        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
+            return client -> add(client, seed, join);
+        }
         if (change != null) {
             return client -> change(client, change);
         }
         String last = words.get(words.size() - 1);
         return switch (words.get(0) + " " + words.size()) {
             case "members 1" -> client -> show(client.admin().members());
-            case "add 2", "add 3", "add 4" -> {
-                int weight = words.size() > 2 ? number("WEIGHT", words.get(2)) : 1;
-                MemberChange join = MemberChange.join(words.get(1), weight, words.size() > 3 ? last : "");
-                yield client -> add(client, seed, join);
-            }
             case "plan 2", "plan 3", "plan 4", "plan 5", "plan 6" -> {
                 ClusterChange planned = change(words.subList(1, words.size()));
-                yield planned == null ? null : client -> show(client.admin().plan(planned));
+                yield planned == null ? null : client -> plan(client, planned);
             }
             case "stores 1" -> client -> stores(client, client.admin().members());
             case "keys 2" -> client -> keys(client, last, "");
@@ -135,6 +135,11 @@ public final class AdminCommand {
 
     private static @Nullable ClusterChange change(List<String> words) {
         return switch (words.get(0) + " " + words.size()) {
+            case "add 2", "add 3", "add 4" ->
+                MemberChange.join(
+                        words.get(1),
+                        words.size() > 2 ? number("WEIGHT", words.get(2)) : 1,
+                        words.size() > 3 ? words.get(3) : "");
             case "leave 2" -> MemberChange.leave(words.get(1));
             case "replace 3" -> MemberChange.replace(words.get(1), words.get(2));
             case "remove 2" -> MemberChange.remove(words.get(1));
@@ -157,6 +162,10 @@ public final class AdminCommand {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + text + "' is given for " + name + "; allowed: a whole number", e);
         }
+    }
+
+    private int plan(DynamoClient client, ClusterChange change) throws ExecutionException, InterruptedException {
+        return show(client.admin().plan(change).toCompletableFuture().get());
     }
 
     /** Shows the progress every second until the change has ended. */
@@ -191,16 +200,22 @@ public final class AdminCommand {
     }
 
     /** What moves between two nodes. */
-    private record Copies(int partitions, long keys, long bytes) {
+    private static final class Copies {
 
-        Copies plus(Copies other) {
-            return new Copies(partitions + other.partitions, keys + other.keys, bytes + other.bytes);
+        private final Set<Integer> partitions = new TreeSet<>();
+        private long keys;
+        private long bytes;
+
+        void add(Move move) {
+            partitions.add(move.partition());
+            keys += move.keys();
+            bytes += move.bytes();
         }
 
         @Override
         public String toString() {
-            return String.format(
-                    Locale.ROOT, ": %d partitions, about %d keys and %.1f MB", partitions, keys, bytes / MEGABYTE);
+            String size = String.format(Locale.ROOT, ", about %d keys and %.1f MB", keys, bytes / MEGABYTE);
+            return ": " + partitions.size() + " partitions" + (keys == 0 ? "" : size);
         }
     }
 
@@ -213,20 +228,23 @@ public final class AdminCommand {
             gained.removeAll(move.from());
             for (int i = 0; i < gained.size(); i++) {
                 String fromTo = (i < lost.size() ? lost.get(i) + " -> " : "one more copy on ") + gained.get(i);
-                copies.merge(fromTo, new Copies(1, move.keys(), move.bytes()), Copies::plus);
+                copies.computeIfAbsent(fromTo, ignored -> new Copies()).add(move);
             }
         }
         return copies;
     }
 
-    private int add(DynamoClient client, String seed, MemberChange join) {
-        Membership plan = client.admin().plan(join);
-        out.println("Start the new node with the settings of the others, and these:");
-        out.println("  dynamo.node.id = " + join.node());
-        out.println("  dynamo.node.weight = " + join.weight());
-        out.println("  dynamo.node.zone = \"" + join.zone() + "\"");
-        out.println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
-        return show(plan);
+    private int add(DynamoClient client, String seed, MemberChange join)
+            throws ExecutionException, InterruptedException {
+        if (client.admin().members().members().stream()
+                .noneMatch(member -> member.id().equals(join.node()))) {
+            out.println("Start the new node with the settings of the others, and these:");
+            out.println("  dynamo.node.id = " + join.node());
+            out.println("  dynamo.node.weight = " + join.weight());
+            out.println("  dynamo.node.zone = \"" + join.zone() + "\"");
+            out.println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
+        }
+        return change(client, join);
     }
 
     private int stores(DynamoClient client, Membership membership) {

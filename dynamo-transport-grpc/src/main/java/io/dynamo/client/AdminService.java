@@ -1,5 +1,6 @@
 package io.dynamo.client;
 
+import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Health;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
@@ -109,16 +110,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
-        if (request.getPlan()) {
-            answer(
-                    answer,
-                    node -> MembershipMapper.message(
-                            node.admin().plan(MembershipMapper.change(request)), node.ringDigest()));
-            return;
-        }
         try {
-            ClientService node = services.nodeToChange();
-            var unused = node.admin().change(MembershipMapper.change(request)).whenComplete((done, failure) -> {
+            ClientService node = request.getPlan() ? services.node() : services.nodeToChange();
+            ClusterChange change = MembershipMapper.change(request);
+            var result =
+                    request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
+            var unused = result.whenComplete((done, failure) -> {
                 if (failure == null) {
                     answer.onNext(MembershipMapper.message(done, node.ringDigest()));
                     answer.onCompleted();

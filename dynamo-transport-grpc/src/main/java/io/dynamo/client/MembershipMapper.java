@@ -38,6 +38,7 @@ final class MembershipMapper {
                 .moves()
                 .forEach(move -> message.addMoves(PartitionMove.newBuilder()
                         .setPartition(move.partition())
+                        .addAllStores(move.stores())
                         .addAllFrom(move.from())
                         .addAllTo(move.to())
                         .setKeys(move.keys())
@@ -66,6 +67,7 @@ final class MembershipMapper {
                 message.getMovesList().stream()
                         .map(move -> new Move(
                                 move.getPartition(),
+                                move.getStoresList(),
                                 move.getFromList(),
                                 move.getToList(),
                                 move.getKeys(),

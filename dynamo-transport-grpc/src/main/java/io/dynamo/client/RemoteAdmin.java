@@ -2,7 +2,6 @@ package io.dynamo.client;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.StorageFailedException;
@@ -20,6 +19,9 @@ final class RemoteAdmin implements ClusterAdmin {
 
     /** A change takes as long as its data. If the node fails, another one is asked, and waits for the same change. */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
+
+    /** The node asks the owners of all partitions that would move. */
+    private static final Duration PLAN_LIMIT = Duration.ofSeconds(30);
 
     private final Connection connection;
 
@@ -45,17 +47,14 @@ final class RemoteAdmin implements ClusterAdmin {
     }
 
     @Override
-    public Membership plan(ClusterChange change) {
+    public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return RemoteStore.await("plan", ask(change, true, connection.timeout()), Outcome.NOT_APPLIED, null);
+        return ask(change, true, PLAN_LIMIT).whenCompleteAsync((plan, failure) -> {}, connection.callbacks());
     }
 
     @Override
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
-            throw new IllegalArgumentException("a node joins by itself: open " + join.node() + " with cluster.seeds");
-        }
         return ask(change, false, CHANGE_LIMIT)
                 .handleAsync(
                         (done, failure) -> {

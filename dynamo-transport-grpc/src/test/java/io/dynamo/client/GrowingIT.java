@@ -238,17 +238,26 @@ class GrowingIT {
     void members_changeFromOutside_byClientAndCommandLine() {
         try (Clusters four = Clusters.open(4);
                 DynamoClient client = DynamoClient.connect(four.seed("a"))) {
-            assertThat(client.admin().plan(MemberChange.leave("d")).moves())
+            assertThat(client.admin()
+                            .plan(MemberChange.leave("d"))
+                            .toCompletableFuture()
+                            .join()
+                            .moves())
                     .isNotEmpty()
                     .noneMatch(move -> move.to().contains("d"));
             assertThat(client.admin().members())
                     .isEqualTo(four.cluster().node("b").admin().members());
-            assertThatThrownBy(() -> client.admin().plan(MemberChange.leave("x")))
+            assertThatThrownBy(() -> client.admin()
+                            .plan(MemberChange.leave("x"))
+                            .toCompletableFuture()
+                            .join())
+                    .cause()
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("node 'x' is not a member");
 
+            writeAll(four.cluster().node("a"), "value");
             assertThat(run(four, "plan", "leave", "d")).contains("d  ", "COPYING:", "d -> ", " partitions, about ");
-            assertThat(run(four, "add", "e")).contains("dynamo.node.id = e", "e  not started yet", " -> e: ");
+            assertThat(run(four, "plan", "add", "e")).contains("e  not started yet", " -> e: ");
 
             assertThat(run(four, "leave", "d")).doesNotContain("d  127");
             four.cluster().kill("d");
@@ -275,6 +284,27 @@ class GrowingIT {
                 assertThat(run(three, "remove", "b")).doesNotContain("b  127");
                 awaitMembers(d, "a", "d");
                 assertHasAll(d, "value");
+            }
+        }
+    }
+
+    @Test
+    void add_tellsTheSettings_andEndsWhenTheNewNodeHasItsData() {
+        try (Clusters three = Clusters.open(3)) {
+            ByteArrayOutputStream written = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(written, true, StandardCharsets.UTF_8);
+            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
+                    () -> AdminCommand.run(out, out, three.seed("a"), "add", "d", "2", "west"),
+                    task -> new Thread(task).start());
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(written.toString(StandardCharsets.UTF_8))
+                            .contains("node.id = d", "node.weight = 2", "node.zone = \"west\"", three.seed("a")));
+            assertThat(exit).isNotDone();
+
+            try (DynamoNode d = join("d", three.seed("a"), "node.weight", "2", "node.zone", "west")) {
+                assertThat(exit.join()).isZero();
+                assertThat(d.admin().members().phase()).isEqualTo(Phase.STABLE);
+                assertThat(run(three, "add", "d")).isEqualTo(run(three, "members"));
             }
         }
     }
@@ -317,10 +347,12 @@ class GrowingIT {
     void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
-            assertThat(run(three, "add", "d", "2", "west")).contains("node.weight = 2", "node.zone = \"west\"");
             assertThat(run(three, "add", "d", "0")).contains("weight = 0; allowed: 1 to 1000");
-            List<Move> planned =
-                    client.admin().plan(MemberChange.join("d", 2, "west")).moves();
+            List<Move> planned = client.admin()
+                    .plan(MemberChange.join("d", 2, "west"))
+                    .toCompletableFuture()
+                    .join()
+                    .moves();
             // So that the join does not end.
             three.cluster().kill("c");
             try (DynamoNode d = join(
@@ -353,7 +385,7 @@ class GrowingIT {
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             StoreQuorum two = new StoreQuorum("notes", 2, 1, 2);
             writeAll(three.cluster().node("a"), "old");
-            assertThat(client.admin().plan(two).moves())
+            assertThat(client.admin().plan(two).toCompletableFuture().join().moves())
                     .isNotEmpty()
                     .allMatch(move -> move.to().equals(move.from().subList(0, 2)));
 

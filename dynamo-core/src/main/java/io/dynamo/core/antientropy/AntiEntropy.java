@@ -11,6 +11,7 @@ import io.dynamo.core.wire.CompareRecordRequest;
 import io.dynamo.core.wire.CompareTreesRequest;
 import io.dynamo.core.wire.LeafRequest;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.RangeRequest;
 import io.dynamo.core.wire.SubtreesRequest;
 import java.util.List;
 import java.util.SortedSet;
@@ -130,6 +131,8 @@ public final class AntiEntropy implements PartitionListener {
             handler.subtrees(from, subtrees);
         } else if (request instanceof LeafRequest leaf) {
             handler.leaves(from, leaf);
+        } else if (request instanceof RangeRequest range) {
+            handler.range(from, range);
         } else if (key != null && request instanceof CompareRecordRequest compare) {
             handler.record(from, key, compare);
         }
@@ -152,6 +155,11 @@ public final class AntiEntropy implements PartitionListener {
         recovery.close();
         scheduler.close();
         treeScheduler.close();
+    }
+
+    /** Returns whether this node is about to copy a partition in ranges: nobody should send it record by record. */
+    boolean awaitsRanges(int partition) {
+        return recovery.source(partition) != null;
     }
 
     /** Returns the stored key for a key that another owner sent. */

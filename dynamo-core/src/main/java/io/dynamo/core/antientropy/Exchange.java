@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -66,6 +67,17 @@ final class Exchange {
     private boolean isPeerRecovering;
     private boolean isPartial;
     private boolean hasEnded;
+    private @Nullable RangeCopy copy;
+
+    /** What an exchange does besides comparing. */
+    enum Mode {
+        /** Nothing. */
+        COMPARE,
+        /** The other owner builds its trees anew before it compares them. */
+        REBUILD,
+        /** If this node lacks most of a store, it copies that in ranges instead. */
+        COPY
+    }
 
     /** A tree node whose digests differ. */
     private record Place(String store, TreeNodeId treeNodeId) {}
@@ -80,7 +92,7 @@ final class Exchange {
         this.partition = partition;
         this.peer = peer;
         this.done = done;
-        this.calls = new ExchangeCalls(antiEntropy.requests, peer, () -> end(State.GIVEN_UP, 0));
+        this.calls = new ExchangeCalls(antiEntropy.requests, peer, this::giveUp);
     }
 
     /** Returns whether this exchange may still send records of a partition as of some time. */
@@ -88,8 +100,8 @@ final class Exchange {
         return partition == other && startNanos - beforeNanos <= 0;
     }
 
-    /** Sends the roots. With {@code rebuild}, the other owner builds its trees anew before it compares them. */
-    void start(boolean rebuild) {
+    /** Sends the roots. */
+    void start(Mode mode) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);
         if (own == null) {
             end(State.BUSY, 0);
@@ -104,26 +116,44 @@ final class Exchange {
         here = antiEntropy.context.summary(own, partition, peer.id());
         hashes += roots.size();
         calls.ask(
-                (id, micros) -> new CompareTreesRequest(id, partition, Digest.FORMAT, roots, rebuild, micros),
+                (id, micros) ->
+                        new CompareTreesRequest(id, partition, Digest.FORMAT, roots, mode == Mode.REBUILD, micros),
                 CompareTreesResponse.class,
-                this::compared);
+                response -> compared(response, mode));
     }
 
     private boolean isShared(String store) {
         return antiEntropy.context.isOfBoth(store, partition, peer.id());
     }
 
-    private void compared(CompareTreesResponse response) {
+    private void compared(CompareTreesResponse response, Mode mode) {
         isPeerRecovering = response.recovering();
         there = response.summary();
+        List<String> lacking = mode == Mode.COPY ? mostlyLacking(response.differing()) : List.of();
         if (response.state() != CompareTreesResponse.State.READY) {
             end(response.state() == CompareTreesResponse.State.BUILDING ? State.BUSY : State.GIVEN_UP, 0);
         } else if (response.differing().isEmpty()) {
             end(State.EQUAL, 0);
+        } else if (!lacking.isEmpty()) {
+            copy = new RangeCopy(antiEntropy, calls, partition, lacking, this::endCopy);
+            copy.goOn();
         } else {
             response.differing().forEach(this::take);
             next();
         }
+    }
+
+    /** Returns the stores of which this node has fewer records than it lacks in the partition. */
+    private List<String> mostlyLacking(List<TreeNode> roots) {
+        return roots.stream()
+                .map(TreeNode::store)
+                .filter(store -> isShared(store) && count(store) < there.records() - here.records())
+                .toList();
+    }
+
+    private long count(String store) {
+        MerkleTree own = tree(store);
+        return own == null ? 0 : own.count();
     }
 
     /** Adds the children that differ; if one of the trees ends here, compares the keys below. */
@@ -155,9 +185,17 @@ final class Exchange {
         }
     }
 
-    /** Ends without a result, as the owners change. */
+    /** Ends without a result, as the owners change or the other one fails. A copy is not repeated: it counts as far as it got. */
     void giveUp() {
-        end(State.GIVEN_UP, 0);
+        if (copy == null) {
+            end(State.GIVEN_UP, 0);
+        } else {
+            endCopy();
+        }
+    }
+
+    private void endCopy() {
+        end(State.PARTIAL, Objects.requireNonNull(copy).copied());
     }
 
     /** Returns the first tree nodes whose hashes differed. */

@@ -56,9 +56,9 @@ public record ExchangeResult(
         COMPLETE,
         /** This node has all versions of the other one, which has not taken all of this node's. */
         TAKEN,
-        /** There were too many differences for one exchange, or some records could not be compared. */
+        /** There were too many differences for one exchange, some records could not be compared, or ranges were copied. */
         PARTIAL,
-        /** One of the two nodes must build its Merkle tree first. */
+        /** One of the two nodes must build its Merkle tree first, or copy ranges. */
         BUSY,
         /** The other node did not answer, or refused. */
         GIVEN_UP

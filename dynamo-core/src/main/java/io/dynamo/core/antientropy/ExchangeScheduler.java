@@ -1,6 +1,7 @@
 package io.dynamo.core.antientropy;
 
 import io.dynamo.api.NodeEvent.ReplicasCompared;
+import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.spi.NodeRuntime;
@@ -43,8 +44,7 @@ final class ExchangeScheduler {
 
     private record Pair(int partition, String peer) {}
 
-    private record Request(
-            int partition, Peer peer, long settleNanos, boolean rebuild, Consumer<ExchangeResult> done) {}
+    private record Request(int partition, Peer peer, long settleNanos, Mode mode, Consumer<ExchangeResult> done) {}
 
     ExchangeScheduler(AntiEntropy antiEntropy, int number) {
         this.antiEntropy = antiEntropy;
@@ -78,7 +78,8 @@ final class ExchangeScheduler {
 
     void compareNow(int partition, Consumer<ExchangeResult> done) {
         others(partition)
-                .forEach(peer -> requested.add(new Request(partition, peer, Exchange.SETTLE_NANOS, false, done)));
+                .forEach(
+                        peer -> requested.add(new Request(partition, peer, Exchange.SETTLE_NANOS, Mode.COMPARE, done)));
         startNext();
     }
 
@@ -124,12 +125,9 @@ final class ExchangeScheduler {
         startNext();
     }
 
-    /**
-     * Compares a partition with one owner without waiting for writes on their way: it is known to differ. With {@code
-     * rebuild}, that owner builds its trees anew first.
-     */
-    void compareAtOnce(int partition, Peer peer, boolean rebuild, Consumer<ExchangeResult> done) {
-        requested.add(new Request(partition, peer, 0, rebuild, done));
+    /** Compares a partition with one owner without waiting for writes on their way: it is known to differ. */
+    void compareAtOnce(int partition, Peer peer, Mode mode, Consumer<ExchangeResult> done) {
+        requested.add(new Request(partition, peer, 0, mode, done));
         startNext();
     }
 
@@ -174,7 +172,7 @@ final class ExchangeScheduler {
                         pair.partition(),
                         peer,
                         Exchange.SETTLE_NANOS,
-                        false,
+                        Mode.COMPARE,
                         result -> due.put(pair, runtime.nanoTime() + pause(result.state()))));
             }
             startNextLater();
@@ -194,7 +192,7 @@ final class ExchangeScheduler {
             startNextLater();
         });
         running.add(exchange[0]);
-        exchange[0].start(what.rebuild());
+        exchange[0].start(what.mode());
     }
 
     private void tell(Request what, Exchange exchange, ExchangeResult result) {

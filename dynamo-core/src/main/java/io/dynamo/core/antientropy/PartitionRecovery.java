@@ -1,8 +1,10 @@
 package io.dynamo.core.antientropy;
 
+import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerContext;
+import io.dynamo.core.peer.RoutingTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * Recovers the partitions of one lane after the node has lost data: compares each with all its other owners until every
  * exchange has succeeded. An owner that cannot be reached delays only its own partitions.
  *
- * <p>A partition that moves is copied in the same way, and each owner must then confirm it to each other one (Dynamo §4.9).
- * The change does not go on before that, so no former owner deletes what a next one lacks.
+ * <p>A partition that moves is first copied in ranges from one present owner. Then it is compared in the same way, and each
+ * owner must confirm it to each other one (Dynamo §4.9). The change does not go on before that, so no former owner deletes what a next one lacks.
  *
  * <p>Confined to the lane, except {@link #waitingFor}.
  */
@@ -43,6 +46,8 @@ final class PartitionRecovery {
     private final Map<Integer, List<Compared>> done = new TreeMap<>();
     // The owners that have still to confirm a partition, by id.
     private final Map<Integer, Map<String, Unconfirmed>> unconfirmed = new TreeMap<>();
+    // Moving partitions of which this node may lack whole stores, until it has asked a present owner for them.
+    private final SortedSet<Integer> uncopied = new TreeSet<>();
     // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
     private int restarts;
     // Partitions of which another owner had kept its data.
@@ -91,6 +96,7 @@ final class PartitionRecovery {
         restarts++;
         open.clear();
         unconfirmed.clear();
+        uncopied.clear();
         hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
@@ -99,6 +105,10 @@ final class PartitionRecovery {
                 open.put(partition, new ArrayList<>(scheduler.others(partition)));
                 done.remove(partition);
                 kept.remove(partition);
+                if (routing().movingList(partition) != null
+                        && routing().ownRank(partition) >= routing().replicasMin()) {
+                    uncopied.add(partition);
+                }
             }
         }
         if (!open.isEmpty()) {
@@ -131,12 +141,53 @@ final class PartitionRecovery {
         }
         isStarting = true;
         while (running == 0 && !round.isEmpty() && !isClosed) {
-            compare(round.remove());
+            int partition = round.remove();
+            Peer source = source(partition);
+            if (source == null) {
+                compare(partition);
+            } else {
+                copy(partition, source);
+            }
         }
         isStarting = false;
         if (running == 0 && !isClosed) {
             endRound();
         }
+    }
+
+    /**
+     * Returns the owner from which a partition is to be copied in ranges; null if there is none now. It is ahead of this
+     * node in the preference list, so no two owners wait for each other.
+     */
+    @Nullable
+    Peer source(int partition) {
+        if (!uncopied.contains(partition)) {
+            return null;
+        }
+        return Stream.of(routing().preferenceList(partition))
+                .takeWhile(peer -> !peer.isSelf())
+                .filter(peer -> peer.isLinked() && others(partition).contains(peer))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private RoutingTable routing() {
+        return antiEntropy.context.shared().routing().get();
+    }
+
+    private void copy(int partition, Peer source) {
+        int restart = restarts;
+        running++;
+        scheduler.compareAtOnce(partition, source, Mode.COPY, result -> {
+            running--;
+            boolean hasBegun =
+                    result.state() != ExchangeResult.State.BUSY && result.state() != ExchangeResult.State.GIVEN_UP;
+            if (hasBegun && restart == restarts) {
+                uncopied.remove(partition);
+                round.addFirst(partition);
+            }
+            compareNext();
+        });
     }
 
     private void compare(int partition) {
@@ -145,7 +196,7 @@ final class PartitionRecovery {
         reachable.forEach(peer -> {
             Compared with = new Compared(peer, peer.copy(), restarts);
             boolean rebuild = unconfirmed(partition, peer).takeRebuild();
-            scheduler.compareAtOnce(partition, peer, rebuild, result -> {
+            scheduler.compareAtOnce(partition, peer, rebuild ? Mode.REBUILD : Mode.COMPARE, result -> {
                 running--;
                 if (rebuild) {
                     // Not earlier: without trees of its own, this node sends no request.
@@ -181,7 +232,7 @@ final class PartitionRecovery {
 
     /** A node that has lost data does not refuse reads only because another owner takes no writes. */
     private boolean needsConfirmation(int partition, ExchangeResult result) {
-        return antiEntropy.context.shared().routing().get().movingList(partition) != null
+        return routing().movingList(partition) != null
                 && !(recovery.isAfterLoss() && result.state() == ExchangeResult.State.TAKEN);
     }
 
@@ -224,6 +275,7 @@ final class PartitionRecovery {
         if (others(partition).isEmpty()) {
             open.remove(partition);
             unconfirmed.remove(partition);
+            uncopied.remove(partition);
             done.remove(partition);
             if (!kept.remove(partition) && recovery.isAfterLoss()) {
                 lost.add(partition);

@@ -15,6 +15,7 @@ import io.dynamo.core.wire.CompareTreesResponse;
 import io.dynamo.core.wire.CompareTreesResponse.State;
 import io.dynamo.core.wire.LeafRequest;
 import io.dynamo.core.wire.LeafResponse;
+import io.dynamo.core.wire.RangeRequest;
 import io.dynamo.core.wire.Rejection;
 import io.dynamo.core.wire.SubtreesRequest;
 import io.dynamo.core.wire.SubtreesResponse;
@@ -49,7 +50,7 @@ final class TreeRequestHandler {
             antiEntropy.trees.forget(request.partition());
         }
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
-        if (own == null) {
+        if (own == null || antiEntropy.awaitsRanges(request.partition())) {
             return told(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);
         }
         Map<String, Digest> theirs = new TreeMap<>();
@@ -99,6 +100,14 @@ final class TreeRequestHandler {
                     .forEach(leaf ->
                             entries.add(new LeafResponse.Entry(leaf.key().key(), leaf.digest())));
             from.send(new LeafResponse(request.request(), entries, page.more()));
+        } catch (StorageException e) {
+            refuse(from, request.request(), e);
+        }
+    }
+
+    void range(Peer from, RangeRequest request) {
+        try {
+            new RangeSender(antiEntropy, from, request).send();
         } catch (StorageException e) {
             refuse(from, request.request(), e);
         }

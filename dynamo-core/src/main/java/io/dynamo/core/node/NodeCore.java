@@ -42,6 +42,7 @@ import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ProbeResponse;
 import io.dynamo.core.wire.Rejection;
+import io.dynamo.core.wire.SizeResponse;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.List;
@@ -379,22 +380,18 @@ public final class NodeCore {
         return StoredKey.of(store, key, partitions());
     }
 
-    /**
-     * Returns whether the node can serve requests.
-     *
-     * @return the present health
-     */
+    /** Returns the sizes of some partitions, as far as their owners tell them within some seconds. */
+    public CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
+        return lanes.sizes(partitions);
+    }
+
+    /** Returns whether the node can serve requests. */
     public Health health() {
         String why = !problem.isEmpty() ? problem.get() : isClosed ? "closed" : incarnations.problem();
         return health.now(why);
     }
 
-    /**
-     * Returns the state of each member as this node sees it, the writes that wait for it here, and this node's own
-     * recovery.
-     *
-     * @return the present view
-     */
+    /** Returns the state of each member as this node sees it, the writes that wait for it here, and its own recovery. */
     public ClusterView view() {
         return health.view();
     }

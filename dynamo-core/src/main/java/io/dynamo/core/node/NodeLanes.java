@@ -29,6 +29,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.PurgeContext;
 import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.wire.Handshake;
+import io.dynamo.core.wire.SizeResponse;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
@@ -212,6 +213,11 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
             }
         });
         return answer;
+    }
+
+    /** Asks the owners of some partitions for their sizes. One lane does that, so that the others only serve. */
+    CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
+        return SizeSurvey.of(shared, lanes.get(0), partitions);
     }
 
     /** Returns what heartbeats tell other members about this node's background work. */

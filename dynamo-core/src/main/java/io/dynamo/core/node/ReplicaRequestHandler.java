@@ -33,6 +33,7 @@ import io.dynamo.core.wire.ProbeRequest;
 import io.dynamo.core.wire.PutReplicaRequest;
 import io.dynamo.core.wire.PutReplicaResponse;
 import io.dynamo.core.wire.Rejection;
+import io.dynamo.core.wire.SizeRequest;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the get, put, list and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
+ * Serves the get, put, list, size and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
  * §4.5).
  */
 final class ReplicaRequestHandler {
@@ -91,6 +92,8 @@ final class ReplicaRequestHandler {
             listKeys(from, list);
         } else if (request instanceof ProbeRequest probe) {
             ProbeRequestHandler.answer(shared.engine(), from, probe);
+        } else if (request instanceof SizeRequest size) {
+            SizeRequestHandler.answer(shared, from, size);
         } else if (key != null && request instanceof GetReplicaRequest get) {
             get(from, key, get);
         } else if (key != null && request instanceof PutReplicaRequest put) {

@@ -11,6 +11,8 @@ import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ProbeRequest;
 import io.dynamo.core.wire.PurgeRequest;
 import io.dynamo.core.wire.PutReplicaRequest;
+import io.dynamo.core.wire.RangeRequest;
+import io.dynamo.core.wire.SizeRequest;
 import io.dynamo.core.wire.SubtreesRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,12 @@ record RequestTarget(int partition, @Nullable StoredKey key) {
         }
         if (request instanceof LeafRequest leaf) {
             return of(leaf.partition(), leaf.store(), partitions);
+        }
+        if (request instanceof RangeRequest range) {
+            return of(range.partition(), range.store(), partitions);
+        }
+        if (request instanceof SizeRequest size) {
+            return inRange(size.partition(), partitions);
         }
         try {
             StoredKey key = keyOf(request, partitions);

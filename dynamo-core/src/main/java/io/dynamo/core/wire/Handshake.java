@@ -41,7 +41,7 @@ public record Handshake(
         implements Message {
 
     /** The protocol version of this code. */
-    public static final int PROTOCOL = 9;
+    public static final int PROTOCOL = 10;
 
     /**
      * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.

@@ -29,6 +29,8 @@ public sealed interface Message
                     SubtreesRequest,
                     LeafRequest,
                     CompareRecordRequest,
+                    RangeRequest,
+                    SizeRequest,
                     PurgeRequest {
         /**
          * Returns the request id, unique for its sender.
@@ -56,6 +58,8 @@ public sealed interface Message
                     SubtreesResponse,
                     LeafResponse,
                     CompareRecordResponse,
+                    RangeResponse,
+                    SizeResponse,
                     PurgeResponse,
                     Rejection {
         /**

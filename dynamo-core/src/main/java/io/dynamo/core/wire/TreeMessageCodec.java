@@ -23,6 +23,8 @@ final class TreeMessageCodec {
             case SUBTREES -> message.getSubtreesBuilder().setTimeoutMicros(micros);
             case LEAF -> message.getLeafBuilder().setTimeoutMicros(micros);
             case COMPARE_RECORD -> message.getCompareRecordBuilder().setTimeoutMicros(micros);
+            case RANGE -> message.getRangeBuilder().setTimeoutMicros(micros);
+            case SIZE -> message.getSizeBuilder().setTimeoutMicros(micros);
             case PURGE -> message.getPurgeBuilder().setTimeoutMicros(micros);
             default -> {}
         }
@@ -65,6 +67,10 @@ final class TreeMessageCodec {
                     .setKey(MessageCodec.wrap(compare.key()))
                     .setKnown(set(compare.known()))
                     .setTimeoutMicros(compare.timeoutMicros()));
+        } else if (request instanceof RangeRequest range) {
+            out.setRange(TransferCodec.encode(range));
+        } else if (request instanceof SizeRequest size) {
+            out.setSize(TransferCodec.encode(size));
         } else if (request instanceof PurgeRequest purge) {
             out.setPurge(PurgeMessageCodec.encode(purge));
         }
@@ -102,6 +108,10 @@ final class TreeMessageCodec {
                     .setWanted(compare.wanted())
                     .setPurged(compare.purged())
                     .setForgotten(MessageCodec.entries(compare.forgotten())));
+        } else if (response instanceof RangeResponse range) {
+            out.setRangeResponse(TransferCodec.encode(range));
+        } else if (response instanceof SizeResponse size) {
+            out.setSizeResponse(TransferCodec.encode(size));
         } else if (response instanceof PurgeResponse purge) {
             out.setPurgeResponse(PurgeMessageCodec.encode(purge));
         }
@@ -148,6 +158,10 @@ final class TreeMessageCodec {
                         in.getCompareRecordResponse().getWanted(),
                         in.getCompareRecordResponse().getPurged(),
                         MessageCodec.entries(in.getCompareRecordResponse().getForgotten()));
+            case RANGE -> TransferCodec.decode(in.getRange());
+            case RANGE_RESPONSE -> TransferCodec.decode(in.getRangeResponse());
+            case SIZE -> TransferCodec.decode(in.getSize());
+            case SIZE_RESPONSE -> TransferCodec.decode(in.getSizeResponse());
             case PURGE -> PurgeMessageCodec.decode(in.getPurge());
             case PURGE_RESPONSE -> PurgeMessageCodec.decode(in.getPurgeResponse());
             default -> throw new IllegalArgumentException("unknown kind of message; the sender runs a newer version");

@@ -9,6 +9,8 @@ import io.dynamo.core.wire.LeafResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.PurgeRequest;
 import io.dynamo.core.wire.PurgeResponse;
+import io.dynamo.core.wire.RangeRequest;
+import io.dynamo.core.wire.RangeResponse;
 import io.dynamo.core.wire.SubtreesRequest;
 import io.dynamo.core.wire.SubtreesResponse;
 import java.util.List;
@@ -57,6 +59,12 @@ final class RepairWords {
                     + (compared.wanted() ? "; send me yours" : "")
                     + (compared.purged() ? "; I have purged what you have" : "")
                     + (compared.forgotten().isEmpty() ? "" : "; I have pruned entries of your version vector");
+        }
+        if (message instanceof RangeRequest range) {
+            return "send the next range of " + range.store();
+        }
+        if (message instanceof RangeResponse range) {
+            return "a range of " + range.entries().size() + " records";
         }
         if (message instanceof PurgeRequest purge) {
             return asked(purge);

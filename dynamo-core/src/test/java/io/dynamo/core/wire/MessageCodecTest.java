@@ -131,7 +131,7 @@ class MessageCodecTest {
                 new Rejection(15, Rejection.Reason.HINTS_FULL, "why")));
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
-        samples.addAll(List.of(ofAMovedMember(), ofAConfirmedPartition(), ofAnUnconfirmedPartition()));
+        samples.addAll(ofMoves());
         return samples;
     }
 
@@ -279,13 +279,16 @@ class MessageCodecTest {
                         18, CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
 
-    private static Message ofAConfirmedPartition() {
+    private static List<Message> ofMoves() {
         PartitionSummary summary = new PartitionSummary(300, new Digest(1, 2));
-        return new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), false, summary);
-    }
-
-    private static Message ofAnUnconfirmedPartition() {
-        return new CompareTreesRequest(18, 255, 1, List.of(), true, 1_000_000);
+        return List.of(
+                ofAMovedMember(),
+                new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), false, summary),
+                new CompareTreesRequest(18, 255, 1, List.of(), true, 1_000_000),
+                new RangeRequest(23, "carts", 255, KEY, 1_000_000),
+                new RangeResponse(23, List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
+                new SizeRequest(24, 255, 1_000_000),
+                new SizeResponse(24, List.of(new SizeResponse.StoreSize("carts", 300, 70_000))));
     }
 
     private static List<Message> ofTrees() {

@@ -92,7 +92,8 @@ class ClientTlsIT {
                 DynamoNode.open(node(port, node, trust).with("transport.grpc.tls.admins", "somebody, operator-3"))) {
             long before = open.admin().members().number();
             try (DynamoClient client = DynamoClient.connect(client(port, shop, trust))) {
-                assertThat(client.admin().plan(quorum)).isNotNull();
+                assertThat(client.admin().plan(quorum).toCompletableFuture().join())
+                        .isNotNull();
                 assertThat(client.admin().change(quorum))
                         .failsWithin(Duration.ofSeconds(20))
                         .withThrowableOfType(ExecutionException.class)

@@ -100,7 +100,8 @@ final class MembersApi implements AutoCloseable {
         if (members(change.node()).phase() != Phase.STABLE) {
             throw conflict("one change at a time: partitions still move to other owners; try again in some seconds");
         }
-        List<Move> moves = admin(change.node()).plan(change).moves();
+        List<Move> moves = ring.ofTheStore(
+                admin(change.node()).plan(change).toCompletableFuture().join());
         List<String> before = NodeIds.shown(ring.anyNode().inspect().placement().owners());
         List<String> after = RingApi.after(before, moves);
         Map<List<String>, Integer> counts = new TreeMap<>(Comparator.comparing(List::toString));

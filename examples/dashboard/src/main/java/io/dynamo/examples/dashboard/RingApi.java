@@ -1,5 +1,6 @@
 package io.dynamo.examples.dashboard;
 
+import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.NodeInspector.Placement;
@@ -69,6 +70,15 @@ final class RingApi {
         PlacedKey place = place(key);
         List<String> list = NodeIds.shown(place.preferenceList());
         return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));
+    }
+
+    /** Returns the moves of the store that is shown: its N may differ from that of the others. */
+    List<Move> ofTheStore(Membership plan) {
+        boolean isNamed =
+                plan.quorums().stream().anyMatch(quorum -> quorum.store().equals(store));
+        return plan.moves().stream()
+                .filter(move -> move.stores().contains(isNamed ? store : ""))
+                .toList();
     }
 
     /** Returns the owner of each partition after some have moved. */

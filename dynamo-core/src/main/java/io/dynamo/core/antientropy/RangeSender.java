@@ -1,0 +1,91 @@
+package io.dynamo.core.antientropy;
+
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.RangeRequest;
+import io.dynamo.core.wire.RangeResponse;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Answers one request for a range of records, when all of them are durable. A record that cannot be read is left out:
+ * the exchange that follows finds the difference.
+ */
+final class RangeSender {
+
+    /** The most records of a range: the lanes of both nodes do nothing else meanwhile. */
+    static final int RECORDS_MAX = 256;
+
+    /** The most bytes of a range. A larger record is sent alone. */
+    static final int BYTES_MAX = 256 << 10;
+
+    private final AntiEntropy antiEntropy;
+    private final Peer to;
+    private final RangeRequest request;
+    private final List<StoredKey> keys = new ArrayList<>();
+    private byte[] next = new byte[0];
+    // Records that are still being read, plus one until all reads have begun.
+    private int pending = 1;
+
+    RangeSender(AntiEntropy antiEntropy, Peer to, RangeRequest request) {
+        this.antiEntropy = antiEntropy;
+        this.to = to;
+        this.request = request;
+    }
+
+    /**
+     * Reads the range, and sends it.
+     *
+     * @throws StorageException if its keys cannot be read
+     */
+    void send() {
+        findKeys();
+        RangeResponse.Entry[] entries = new RangeResponse.Entry[keys.size()];
+        pending += entries.length;
+        for (int i = 0; i < entries.length; i++) {
+            int place = i;
+            antiEntropy.replica.inspect(keys.get(place), (set, failure) -> {
+                if (set != null && !set.isEmpty()) {
+                    entries[place] = new RangeResponse.Entry(keys.get(place).key(), set);
+                }
+                countDown(entries);
+            });
+        }
+        countDown(entries);
+    }
+
+    private void findKeys() {
+        byte[] prefix = StoredKey.storeRange(request.store(), request.partition());
+        byte[] first = Arrays.copyOf(prefix, prefix.length + request.from().length);
+        System.arraycopy(request.from(), 0, first, prefix.length, request.from().length);
+        StorageEngine engine = antiEntropy.context.shared().engine();
+        long bytes = 0;
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, first, StoredKey.endOf(prefix))) {
+            while (scan.hasNext()) {
+                Map.Entry<byte[], byte[]> record = scan.next();
+                StoredKey key = StoredKey.parse(record.getKey());
+                bytes += record.getKey().length + record.getValue().length;
+                if (keys.size() == RECORDS_MAX || (bytes > BYTES_MAX && !keys.isEmpty())) {
+                    next = key.key();
+                    return;
+                }
+                keys.add(key);
+            }
+        }
+    }
+
+    private void countDown(RangeResponse.Entry[] entries) {
+        if (--pending == 0) {
+            to.send(new RangeResponse(
+                    request.request(),
+                    Arrays.stream(entries).filter(Objects::nonNull).toList(),
+                    next));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.dynamo.core.node;
+
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.PeerContext;
+import io.dynamo.core.peer.PeerRequest;
+import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.SizeRequest;
+import io.dynamo.core.wire.SizeResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the owners of some partitions for their sizes, one partition at a time. Confined to a lane. */
+final class SizeSurvey {
+
+    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final PeerContext shared;
+    private final NodeLane lane;
+    private final Deque<Integer> partitions;
+    private final long endNanos;
+    private final Map<Integer, SizeResponse> sizes = new TreeMap<>();
+    // Not asked again: each request would wait for its timeout.
+    private final List<Peer> failed = new ArrayList<>();
+    private final CompletableFuture<Map<Integer, SizeResponse>> result = new CompletableFuture<>();
+
+    private SizeSurvey(PeerContext shared, NodeLane lane, Collection<Integer> partitions) {
+        this.shared = shared;
+        this.lane = lane;
+        this.partitions = new ArrayDeque<>(partitions);
+        this.endNanos = shared.runtime().nanoTime() + LIMIT_NANOS;
+    }
+
+    /** Returns the sizes by partition, without those for which no owner has answered in time. Thread: any. */
+    static CompletableFuture<Map<Integer, SizeResponse>> of(
+            PeerContext shared, NodeLane lane, Collection<Integer> partitions) {
+        SizeSurvey survey = new SizeSurvey(shared, lane, partitions);
+        survey.askNextLater();
+        return survey.result;
+    }
+
+    private void askNextLater() {
+        shared.runtime().execute(() -> lane.lane().execute(this::askNext));
+    }
+
+    private void askNext() {
+        if (partitions.isEmpty() || shared.runtime().nanoTime() - endNanos > 0) {
+            result.complete(sizes);
+            return;
+        }
+        int partition = partitions.element();
+        // The first owners have all stores, whatever their N.
+        Peer owner = Arrays.stream(lane.routing().get().preferenceList(partition))
+                .limit(lane.routing().get().replicasMax())
+                .filter(peer -> (peer.isSelf() || peer.isLinked()) && !failed.contains(peer))
+                .findFirst()
+                .orElse(null);
+        if (owner == null) {
+            partitions.remove();
+            askNextLater();
+        } else if (owner.isSelf()) {
+            answered(owner, SizeRequestHandler.response(shared, 0, partition));
+        } else {
+            PeerRequest.ask(
+                    lane.requests(),
+                    owner,
+                    (id, micros) -> new SizeRequest(id, partition, micros),
+                    response -> answered(owner, response));
+        }
+    }
+
+    private void answered(Peer owner, Message.@Nullable Response response) {
+        if (response instanceof SizeResponse size) {
+            sizes.put(partitions.remove(), size);
+        } else {
+            failed.add(owner);
+        }
+        askNextLater();
+    }
+}
