@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -84,7 +83,7 @@ public final class HealingLoad {
             System.out.println("phase,seconds,requests,failed,p50_us,p99_us,p999_us,share,left");
             new HealingLoad(cluster, perSecond).run(missed, rounds);
         } finally {
-            delete(directory);
+            Directories.delete(directory);
         }
     }
 
@@ -220,13 +219,5 @@ public final class HealingLoad {
             }
             (isGet ? gets : puts).recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - dueNanos));
         });
-    }
-
-    private static void delete(Path directory) throws java.io.IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(one);
-            }
-        }
     }
 }
