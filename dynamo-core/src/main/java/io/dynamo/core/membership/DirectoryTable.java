@@ -30,11 +30,14 @@ final class DirectoryTable {
     private static final Entry NOTHING = Entry.of(List.of(), new TreeMap<>());
 
     private final NavigableMap<String, Entry> entries;
+    // Kept, as the table is stored again with each new link.
+    private final byte[] encoded;
     private final long digest;
 
     private DirectoryTable(NavigableMap<String, Entry> entries) {
         this.entries = Collections.unmodifiableNavigableMap(entries);
-        this.digest = DirectoryTableCodec.digest(this);
+        this.encoded = DirectoryTableCodec.encode(entries);
+        this.digest = DirectoryTableCodec.digest(encoded);
     }
 
     /**
@@ -118,6 +121,9 @@ final class DirectoryTable {
 
     /** Merges two tables; returns this one if nothing is new. */
     DirectoryTable merge(DirectoryTable other) {
+        if (other.entries.isEmpty()) {
+            return this;
+        }
         NavigableMap<String, Entry> both = new TreeMap<>(entries);
         other.entries.forEach((member, entry) -> both.merge(member, entry, Entry::merge));
         return both.equals(entries) ? this : new DirectoryTable(both);
@@ -142,6 +148,11 @@ final class DirectoryTable {
         NavigableMap<String, Entry> one = new TreeMap<>();
         one.put(member, entry);
         return one;
+    }
+
+    /** Returns a copy of the bytes of this table. */
+    byte[] encoded() {
+        return encoded.clone();
     }
 
     /** Returns a digest that identifies this table. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -29,15 +30,20 @@ final class DirectoryTableCodec {
     private DirectoryTableCodec() {}
 
     static byte[] encode(DirectoryTable table) {
+        return table.encoded();
+    }
+
+    /** Encodes the entries of a new table. */
+    static byte[] encode(NavigableMap<String, Entry> entries) {
         int bytes = HEADER + Short.BYTES;
-        for (Map.Entry<String, Entry> member : table.entries().entrySet()) {
+        for (Map.Entry<String, Entry> member : entries.entrySet()) {
             bytes += 3 + idBytes(member).length;
             bytes += member.getValue().present().size() * DirectoryId.BYTES;
             bytes += member.getValue().retired().size() * (DirectoryId.BYTES + Integer.BYTES);
         }
         ByteBuffer out = ByteBuffer.allocate(bytes);
-        out.put(FORMAT).putInt(0).putShort((short) table.entries().size());
-        for (Map.Entry<String, Entry> member : table.entries().entrySet()) {
+        out.put(FORMAT).putInt(0).putShort((short) entries.size());
+        for (Map.Entry<String, Entry> member : entries.entrySet()) {
             byte[] id = idBytes(member);
             out.put((byte) id.length).put(id);
             out.put((byte) member.getValue().present().size());
@@ -116,10 +122,10 @@ final class DirectoryTableCodec {
     }
 
     /** Returns the first 8 bytes of the SHA-256 hash. */
-    static long digest(DirectoryTable table) {
+    static long digest(byte[] encoded) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            return ByteBuffer.wrap(sha.digest(encode(table))).getLong();
+            return ByteBuffer.wrap(sha.digest(encoded)).getLong();
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }

@@ -4,6 +4,7 @@ import io.dynamo.api.StoreQuorum;
 import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -45,6 +46,7 @@ public final class ClusterState {
     private final long number;
     private final Phase phase;
     private final List<Member> members;
+    private final List<String> ids;
     private final Placement owners;
     private final @Nullable Placement next;
 
@@ -124,6 +126,7 @@ public final class ClusterState {
         this.number = number;
         this.phase = phase;
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+        this.ids = this.members.stream().map(Member::id).toList();
         this.owners = owners;
         this.next = next;
     }
@@ -150,10 +153,9 @@ public final class ClusterState {
 
     /** Returns a member; null if the node never was one. */
     public @Nullable Member member(String id) {
-        return members.stream()
-                .filter(member -> member.id().equals(id))
-                .findFirst()
-                .orElse(null);
+        // A binary search, as each heartbeat asks.
+        int index = Collections.binarySearch(ids, id);
+        return index < 0 ? null : members.get(index);
     }
 
     /** Returns the ids of the members that have not been removed, sorted. */
