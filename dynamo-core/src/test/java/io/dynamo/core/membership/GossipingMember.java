@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the gossip of one member, with links to all others but without heartbeats: a thousand of them fit into one JVM. */
+/** Runs the gossip of one member, with links to all others but without heartbeats, so that many rounds take little time. */
 public final class GossipingMember implements PeerLink.Sender {
 
     private final MembershipContext context;

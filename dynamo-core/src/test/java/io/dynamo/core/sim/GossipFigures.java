@@ -35,13 +35,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Measures what members send each other about themselves (Dynamo §4.8), for {@code docs/performance.md}. Only the
- * membership of each node runs. Rounds are counted with all members, without heartbeats. For the other figures at most
- * {@value #RUNNING_MAX} members run, and their heartbeats are scaled up: every pair of members sends the same.
+ * Measures what members send each other about themselves (Dynamo §4.8), for {@code docs/performance.md}. All
+ * members run, but only the membership of each. Rounds are counted in a second run, without heartbeats.
  */
 final class GossipFigures implements MembershipCallbacks.Lanes {
 
-    private static final int RUNNING_MAX = 100;
     private static final int OWNERS = 10;
     private static final int PARTITIONS = 1_024;
     private static final int NEWS = 20;
@@ -55,28 +53,28 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     private final Map<String, DirectoryId> directories = new TreeMap<>();
     private final List<Membership> nodes = new ArrayList<>();
     private final ClusterState state;
-    private final int running;
+    private final int count;
     private long bytes;
     private int informed;
 
-    private GossipFigures(int count, int running) {
+    private GossipFigures(int count) {
         List<Member> members = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             String id = String.format(Locale.ROOT, "node-%04d", i);
             members.add(new Member(id, new Address("virtual", i), 1, "", Standing.JOINED));
         }
         state = WideClusters.of(members, OWNERS, PARTITIONS);
-        this.running = running;
-        network.tap((from, to, frame) -> bytes += to <= running ? frame.bytes().length : 0);
+        this.count = count;
+        network.tap((from, to, frame) -> bytes += frame.bytes().length);
         SeededRandom random = scheduler.random("directories");
         members.forEach(member -> directories.put(member.id(), new DirectoryId(random.nextLong(), random.nextLong())));
     }
 
     private void startAll(Consumer<MembershipContext> open) {
         // Evenly, so that any fifth of a second has a fifth of the heartbeats.
-        for (int i = 0; i < running; i++) {
+        for (int i = 0; i < count; i++) {
             Member member = state.members().get(i);
-            scheduler.at(i * SECOND / running, null, () -> start(member, open));
+            scheduler.at(i * SECOND / count, null, () -> start(member, open));
         }
     }
 
@@ -89,8 +87,8 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         System.out.println("figure,members,value");
         for (String argument : args) {
             int count = Integer.parseInt(argument);
-            new GossipFigures(count, Math.min(count, RUNNING_MAX)).measureTraffic();
-            new GossipFigures(count, count).measureRounds();
+            new GossipFigures(count).measureTraffic();
+            new GossipFigures(count).measureRounds();
         }
     }
 
@@ -158,7 +156,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
 
     private void measureTraffic() {
         startAll(this::open);
-        while (nodes.size() < running || !isSettled()) {
+        while (nodes.size() < count || !isSettled()) {
             run(SECOND / 5);
         }
         // Members send more until they have heard from each other that no data is at risk.
@@ -166,25 +164,24 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         bytes = 0;
         run(SECOND / 5);
         double perSecond = 5.0 * bytes;
-        int members = state.members().size();
-        print("KB sent by a member per second", perSecond / running * (members - 1) / (running - 1) / 1_000);
+        print("KB sent by a member per second", perSecond / count / 1_000);
 
         bytes = 0;
         long start = scheduler.nowNanos();
         Member first = state.members().get(0);
         var unused = nodes.get(0).change(present -> present.moved(first.id(), first.address()));
-        scheduler.runTo(start + 60 * SECOND, () -> informed == running);
+        scheduler.runTo(start + 60 * SECOND, () -> informed == count);
         print("ms until all know a change", (scheduler.nowNanos() - start) / 1e6);
         run(SECOND / 10);
         double others = perSecond * (scheduler.nowNanos() - start) / SECOND;
-        print("KB received by a member for a change", (bytes - others) / running / 1_000);
+        print("KB received by a member for a change", (bytes - others) / count / 1_000);
     }
 
     /** Tells one member several times of a replaced data directory. Gossip alone spreads that, with a round each second. */
     private void measureRounds() {
         List<GossipingMember> all = new ArrayList<>();
         startAll(context -> all.add(new GossipingMember(context, state)));
-        scheduler.runTo(60 * SECOND, () -> all.size() == running);
+        scheduler.runTo(60 * SECOND, () -> all.size() == count);
         long start = scheduler.nowNanos();
         for (int news = 1; news <= NEWS; news++) {
             all.get(0).learnReplaced(new DirectoryId(news, news));
@@ -196,8 +193,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     }
 
     private boolean isSettled() {
-        int down = state.members().size() - running;
-        return nodes.stream().allMatch(node -> node.notAcceptedBy().size() == down);
+        return nodes.stream().allMatch(node -> node.notAcceptedBy().isEmpty());
     }
 
     private void run(long nanos) {
@@ -205,6 +201,6 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     }
 
     private void print(String figure, double value) {
-        System.out.printf(Locale.ROOT, "%s,%d,%.2f%n", figure, state.members().size(), value);
+        System.out.printf(Locale.ROOT, "%s,%d,%.2f%n", figure, count, value);
     }
 }
