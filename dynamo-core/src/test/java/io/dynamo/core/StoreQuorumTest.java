@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.LocalRecord;
+import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -102,6 +105,30 @@ class StoreQuorumTest {
     }
 
     @Test
+    void nextOwners_suitTheConfiguredNOfEachStore_onEachNode_alsoInLaterStates() {
+        List<Move> forDefaultN;
+        try (TestCluster cluster = TestCluster.of(6, "cluster.partitions", "64")) {
+            forDefaultN = movesIfBLeaves(cluster, "a");
+        }
+        try (TestCluster cluster = TestCluster.of(6, "cluster.partitions", "64", "stores.large.n", "4")) {
+            List<Move> forBoth = movesIfBLeaves(cluster, "a");
+            assertThat(forBoth).isNotEqualTo(forDefaultN);
+
+            change(cluster, "a", new StoreQuorum("", 3, 3, 1));
+
+            assertThat(movesIfBLeaves(cluster, "a")).isEqualTo(forBoth);
+            assertThat(movesIfBLeaves(cluster, "c")).isEqualTo(forBoth);
+        }
+    }
+
+    private static List<Move> movesIfBLeaves(TestCluster cluster, String through) {
+        return plan(cluster, through, MemberChange.leave("b")).join().moves().stream()
+                .filter(move -> move.stores().contains(""))
+                .map(move -> new Move(move.partition(), List.of(), move.from(), move.to(), 0, 0))
+                .toList();
+    }
+
+    @Test
     void nodeThatWasAway_andNodeThatStartsAgain_useTheChange_whateverTheConfigurationSays() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "2")) {
             cluster.kill("c");
@@ -178,10 +205,17 @@ class StoreQuorumTest {
         }
     }
 
-    private static Throwable refusal(TestCluster cluster, StoreQuorum wanted) {
-        var plan = cluster.node("a").admin().plan(wanted).toCompletableFuture();
+    private static CompletableFuture<Membership> plan(TestCluster cluster, String through, ClusterChange change) {
+        CompletableFuture<Membership> plan =
+                cluster.node(through).admin().plan(change).toCompletableFuture();
         cluster.time.runUntil(plan::isDone, LIMIT);
-        return plan.handle((moves, failure) -> failure.getCause()).getNow(null);
+        return plan;
+    }
+
+    private static Throwable refusal(TestCluster cluster, StoreQuorum wanted) {
+        return plan(cluster, "a", wanted)
+                .handle((moves, failure) -> failure.getCause())
+                .getNow(null);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.dynamo.spi.WriteBatch;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -63,8 +64,15 @@ final class ClusterStates {
         this.admit = admit;
         this.random = context.runtime().random("members");
         this.wasRemoved = StoredClusterState.isRemoved(context.engine());
-        this.present = stored;
-        this.latest = stored;
+        this.present = withStores(stored);
+        this.latest = present;
+    }
+
+    /** Adds the configured N of each store to a state, as this node may compute its successor. */
+    private ClusterState withStores(ClusterState state) {
+        Map<String, Integer> nByStore = new TreeMap<>();
+        context.settings().stores().forEach((name, store) -> nByStore.put(name, store.n()));
+        return state.withStores(nByStore);
     }
 
     /** Returns the state that this node uses. */
@@ -146,7 +154,7 @@ final class ClusterStates {
 
     private void follow(ClusterState state, String toldBy) {
         if (isAfter(state, latest)) {
-            latest = state;
+            latest = withStores(state);
             context.callbacks()
                     .events()
                     .tell(ClusterChanged.class, (node, at) -> new ClusterChanged(node, at, state.number(), toldBy));

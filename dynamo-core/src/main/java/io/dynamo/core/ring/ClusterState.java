@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -42,7 +43,7 @@ public final class ClusterState {
     public static final Address NOWHERE = new Address("nowhere", 0);
 
     private final int origin;
-    private final int firstN;
+    private final ConfiguredN configuredN;
     private final long number;
     private final Phase phase;
     private final List<Member> members;
@@ -115,14 +116,14 @@ public final class ClusterState {
 
     ClusterState(
             int origin,
-            int firstN,
+            ConfiguredN configuredN,
             long number,
             Phase phase,
             List<Member> members,
             Placement owners,
             @Nullable Placement next) {
         this.origin = origin;
-        this.firstN = firstN;
+        this.configuredN = configuredN;
         this.number = number;
         this.phase = phase;
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
@@ -134,7 +135,13 @@ public final class ClusterState {
     /** Creates state 0 from the configured members, Q and default N. All nodes of a cluster create the same one. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
-        return new ClusterState(0, n, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+        return new ClusterState(
+                0, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+    }
+
+    /** Returns the same state, whose successors also move few copies of stores with their own N. That is not encoded. */
+    public ClusterState withStores(Map<String, Integer> nByStore) {
+        return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
     }
 
     /** Returns the number of changes of state since the first one. */
@@ -396,15 +403,15 @@ public final class ClusterState {
         return origin;
     }
 
-    /** Returns the default N of state 0. Changes move the fewest copies for it, or for the one that has replaced it. */
+    /** Returns the default N of state 0. */
     int firstN() {
-        return firstN;
+        return configuredN.first();
     }
 
     private ClusterState with(
             long newNumber, Phase newPhase, List<Member> all, Placement present, @Nullable Placement then) {
         return new ClusterState(
-                origin == 0 ? origin(members) : origin, firstN, newNumber, newPhase, all, present, then);
+                origin == 0 ? origin(members) : origin, configuredN, newNumber, newPhase, all, present, then);
     }
 
     private static int origin(List<Member> first) {
@@ -448,7 +455,7 @@ public final class ClusterState {
                 .map(Member::onRing)
                 .sorted(Comparator.comparing(RingMember::id))
                 .toList();
-        Placement then = Rebalancing.of(owners, to, owners.defaultN(firstN)).with(quorums);
+        Placement then = Rebalancing.of(owners, to, configuredN.inUse(owners)).with(quorums);
         return then.digest() == owners.digest()
                 ? with(number + 1, Phase.STABLE, withoutLeaving(all), then, null)
                 : with(number + 1, Phase.COPYING, all, owners, then);

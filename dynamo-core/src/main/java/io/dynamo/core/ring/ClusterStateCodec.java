@@ -119,7 +119,8 @@ public final class ClusterStateCodec {
             if (owners == null) {
                 throw new IllegalArgumentException("no owners");
             }
-            return new ClusterState(origin, n, number, phase, members, owners, read(in, members, partitions));
+            Placement next = read(in, members, partitions);
+            return new ClusterState(origin, new ConfiguredN(n), number, phase, members, owners, next);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }

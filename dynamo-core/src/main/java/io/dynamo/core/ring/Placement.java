@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -37,8 +36,12 @@ public final class Placement {
         this.owners = owners;
         this.quorums = quorums;
         this.lists = new int[owners.length][];
+        List<String> names = members.stream().map(RingMember::zone).distinct().toList();
+        int[] zones = members.stream()
+                .mapToInt(member -> names.indexOf(member.zone()))
+                .toArray();
         for (int partition = 0; partition < owners.length; partition++) {
-            lists[partition] = walk(partition);
+            lists[partition] = walk(partition, zones, names.size());
         }
         this.digest = computeDigest();
     }
@@ -107,15 +110,6 @@ public final class Placement {
         return quorums;
     }
 
-    /** Returns the N of stores without one of their own: the configured one, unless it was changed. */
-    int defaultN(int configured) {
-        return quorums.stream()
-                .filter(quorum -> quorum.store().isEmpty())
-                .mapToInt(StoreQuorum::n)
-                .findFirst()
-                .orElse(configured);
-    }
-
     /** Returns whether each store has as many replicas as in another placement. */
     public boolean hasSameN(Placement other) {
         return replicas().equals(other.replicas());
@@ -172,7 +166,9 @@ public final class Placement {
     int[] copies(int n) {
         int[] copies = new int[members.size()];
         for (int[] list : lists) {
-            Arrays.stream(list).limit(n).forEach(member -> copies[member]++);
+            for (int rank = 0; rank < Math.min(n, list.length); rank++) {
+                copies[list[rank]]++;
+            }
         }
         return copies;
     }
@@ -207,27 +203,26 @@ public final class Placement {
     }
 
     /** Walks the ring clockwise. A node whose zone is in the list already comes after one node of each other zone. */
-    private int[] walk(int partition) {
+    private int[] walk(int partition, int[] zones, int zoneCount) {
         int[] clockwise = distinctClockwise(partition);
-        int zones = (int) members.stream().map(RingMember::zone).distinct().count();
-        if (zones == 1) {
+        if (zoneCount == 1) {
             return clockwise;
         }
         int[] list = new int[clockwise.length];
         boolean[] taken = new boolean[clockwise.length];
-        List<String> round = new ArrayList<>();
+        boolean[] inRound = new boolean[zoneCount];
         for (int filled = 0; filled < list.length; ) {
             boolean progress = false;
             for (int i = 0; i < clockwise.length; i++) {
-                String zone = members.get(clockwise[i]).zone();
-                if (!taken[i] && !round.contains(zone)) {
+                int zone = zones[clockwise[i]];
+                if (!taken[i] && !inRound[zone]) {
                     taken[i] = true;
-                    round.add(zone);
+                    inRound[zone] = true;
                     list[filled++] = clockwise[i];
                     progress = true;
                 }
             }
-            round.clear();
+            Arrays.fill(inRound, false);
             if (!progress) {
                 throw new IllegalStateException("a pass over the zones added no member to the list");
             }

@@ -1,5 +1,6 @@
 package io.dynamo.core.ring;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -14,14 +15,35 @@ final class Quotas {
      * @param weight its weight
      * @param partitions those that it owns
      * @param surplus its copies beyond N for each of these
+     * @param limit the most partitions that it is to own afterwards
      */
-    private record Claim(int weight, int partitions, int surplus) {}
+    private record Claim(int weight, int partitions, int surplus, int limit) {}
 
     private Quotas() {}
 
     static int[] of(List<RingMember> members, int partitions) {
         return divide(
-                members.stream().map(member -> new Claim(member.weight(), 0, 0)).toList(), partitions);
+                members.stream()
+                        .map(member -> new Claim(member.weight(), 0, 0, partitions))
+                        .toList(),
+                partitions);
+    }
+
+    /** A member whose share is above its limit leaves the rest to the others, as far as they can take it. */
+    private static int[] divideWithinLimits(List<Claim> members, int partitions) {
+        int[] quotas = divide(members, partitions);
+        int full = IntStream.range(0, quotas.length)
+                .filter(i -> quotas[i] > members.get(i).limit())
+                .findFirst()
+                .orElse(-1);
+        if (full < 0 || members.stream().mapToLong(Claim::limit).sum() < partitions) {
+            return quotas;
+        }
+        List<Claim> others = new ArrayList<>(members);
+        int limit = others.remove(full).limit();
+        int[] rest = divideWithinLimits(others, partitions - limit);
+        Arrays.setAll(quotas, i -> i == full ? limit : rest[i < full ? i : i - 1]);
+        return quotas;
     }
 
     /** If several members have the same claim to one more, one that has it keeps it: the one with the fewest copies. */
@@ -64,10 +86,11 @@ final class Quotas {
      * @param members the members of the next one
      * @param n the number of replicas of each partition
      * @param part how far the zones go from their present shares (0) to those by weight (1)
+     * @param limit a member gets no more partitions once it owns so many
      */
-    static int[] byZone(Placement from, List<RingMember> members, int n, double part) {
-        List<Claim> claims = claims(from, members, n);
-        int[] quotas = divide(claims, from.partitions());
+    static int[] byZone(Placement from, List<RingMember> members, int n, double part, int limit) {
+        List<Claim> claims = claims(from, members, n, limit);
+        int[] quotas = divideWithinLimits(claims, from.partitions());
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
         int[][] zones = names.stream()
                 .map(name -> IntStream.range(0, members.size())
@@ -87,7 +110,8 @@ final class Quotas {
             double rest = Arrays.stream(wanted, zone, zones.length).sum();
             int more = rest == 0 ? left : (int) Math.round(left * wanted[zone] / rest);
             left -= more;
-            int[] shares = divide(Arrays.stream(inZone).mapToObj(claims::get).toList(), inZone.length + more);
+            int[] shares = divideWithinLimits(
+                    Arrays.stream(inZone).mapToObj(claims::get).toList(), inZone.length + more);
             for (int i = 0; i < inZone.length; i++) {
                 quotas[inZone[i]] = shares[i];
             }
@@ -95,15 +119,15 @@ final class Quotas {
         return quotas;
     }
 
-    private static List<Claim> claims(Placement from, List<RingMember> members, int n) {
+    private static List<Claim> claims(Placement from, List<RingMember> members, int n, int limit) {
         int[] owned = from.copies(1);
         int[] copies = from.copies(n);
         return members.stream()
                 .map(member -> {
                     int i = from.members().indexOf(member);
                     return i < 0
-                            ? new Claim(member.weight(), 0, 0)
-                            : new Claim(member.weight(), owned[i], copies[i] - n * owned[i]);
+                            ? new Claim(member.weight(), 0, 0, limit)
+                            : new Claim(member.weight(), owned[i], copies[i] - n * owned[i], Math.max(limit, owned[i]));
                 })
                 .toList();
     }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Gives each member its share of the partitions after members have joined or left, and moves few copies (Dynamo §6.2,
@@ -15,7 +16,11 @@ import java.util.List;
  *
  * <p>A partition that changes its zone can move copies in both zones. So zones go all the way to their exact shares, or a
  * part of it, or keep what they have: whichever spreads the copies most evenly and moves at most 1.2 times as many as
- * necessary. Later changes go on from there.
+ * necessary, for each N in use. Later changes go on from there.
+ *
+ * <p>A member holds at most one copy of a partition. If it owns much more than 1/N of the ring, each further partition
+ * moves copies between the others. So if too many copies move, members get partitions only up to a limit. The limit is
+ * lowered until few enough move.
  */
 final class Rebalancing {
 
@@ -23,6 +28,16 @@ final class Rebalancing {
 
     /** How far the zones may go from their present shares to their exact ones. */
     private static final double[] PARTS_OF_THE_WAY = {1, 0.5, 0.25, 0.125, 0};
+
+    /** The parts of the way that are tried with each lower limit; fewer, to bound the work. */
+    private static final double[] ALL_OR_NOTHING = {1, 0};
+
+    /** Each limit of the partitions of a member is this part of the one before. */
+    private static final double NEXT_LIMIT = 0.8;
+
+    private static final Comparator<Option> BETTER_FIRST = Comparator.<Option>comparingDouble(
+                    option -> Math.max(MOVED_MAX, option.moved()))
+            .thenComparingDouble(Option::unevenness);
 
     /** A member chooses among so many partitions each time; on a large ring among fewer, to bound the work. */
     private static final int CHOICES = 64;
@@ -34,20 +49,20 @@ final class Rebalancing {
 
     private final Placement from;
     private final List<RingMember> members;
-    private final int n;
+    private final List<Integer> ns;
 
     /**
      * A possible next placement.
      *
-     * @param moved the copies that move, divided by those that new members get or leaving ones had
+     * @param moved the copies that move, divided by those that new members get or leaving ones had; for the worst N
      * @param unevenness is least if the members have partitions and copies in proportion to their weights
      */
     private record Option(Placement placement, double moved, double unevenness) {}
 
-    private Rebalancing(Placement from, List<RingMember> members, int n) {
+    private Rebalancing(Placement from, List<RingMember> members, List<Integer> ns) {
         this.from = from;
         this.members = members;
-        this.n = n;
+        this.ns = ns;
     }
 
     /**
@@ -55,15 +70,15 @@ final class Rebalancing {
      *
      * @param present the present one
      * @param members the members of the next one, sorted by id
-     * @param n the number of replicas for which copies are counted
+     * @param ns each N that a store has, the default one first
      * @return the next placement; the present one if it suits the members
      * @throws IllegalArgumentException if there are more members than partitions, or one has another weight or zone
      */
-    static Placement of(Placement present, List<RingMember> members, int n) {
+    static Placement of(Placement present, List<RingMember> members, List<Integer> ns) {
         Placement.checkCount(members.size(), present.partitions());
         present.members().forEach(owner -> checkUnchanged(owner, members));
         Placement from = withHeirs(present, members);
-        return from.members().equals(members) ? from : new Rebalancing(from, members, n).best();
+        return from.members().equals(members) ? from : new Rebalancing(from, members, ns).best();
     }
 
     /** A state has one weight and zone for each id, and the present preference lists depend on them. */
@@ -76,20 +91,23 @@ final class Rebalancing {
     }
 
     private Placement best() {
-        List<Option> options = new ArrayList<>();
-        int[] tried = {};
-        for (double part : PARTS_OF_THE_WAY) {
-            int[] quotas = Quotas.byZone(from, members, n, part);
-            if (!Arrays.equals(quotas, tried)) {
-                options.add(option(fill(quotas)));
-                tried = quotas;
+        // Half of 1/N of the ring is enough for copies of most partitions. No limit is below the average share.
+        int lowest = from.partitions() / Math.min(members.size(), 2 * Collections.max(ns));
+        List<int[]> tried = new ArrayList<>();
+        Option best = null;
+        int limit = from.partitions();
+        do {
+            for (double part : limit == from.partitions() ? PARTS_OF_THE_WAY : ALL_OR_NOTHING) {
+                int[] quotas = Quotas.byZone(from, members, ns.get(0), part, limit);
+                if (tried.stream().noneMatch(other -> Arrays.equals(quotas, other))) {
+                    tried.add(quotas);
+                    Option option = option(fill(quotas));
+                    best = best == null || BETTER_FIRST.compare(option, best) < 0 ? option : best;
+                }
             }
-        }
-        return Collections.min(
-                        options,
-                        Comparator.<Option>comparingDouble(option -> Math.max(MOVED_MAX, option.moved()))
-                                .thenComparingDouble(Option::unevenness))
-                .placement();
+            limit = (int) (limit * NEXT_LIMIT);
+        } while (Objects.requireNonNull(best).moved() > MOVED_MAX && limit > lowest);
+        return best.placement();
     }
 
     /** Gives the partitions of each member that leaves to a new one with its weight and zone, if there is one. */
@@ -116,7 +134,7 @@ final class Rebalancing {
     }
 
     private Placement fill(int[] quotas) {
-        DraftPlacement draft = new DraftPlacement(from, members, quotas, n);
+        DraftPlacement draft = new DraftPlacement(from, members, quotas, ns);
         int choicesMax = Math.min(CHOICES, CHOICES_IN_ALL / from.partitions());
         int partition = 0;
         for (int taker = draft.neediest(); taker >= 0; taker = draft.neediest()) {
@@ -139,16 +157,30 @@ final class Rebalancing {
     }
 
     private Option option(Placement next) {
+        double moved = ns.stream().mapToDouble(n -> moved(next, n)).max().orElseThrow();
+        double copies = ns.stream().mapToDouble(n -> unevenness(next, n)).sum();
+        return new Option(next, moved, copies + unevenness(next, 1));
+    }
+
+    private double moved(Placement next, int n) {
+        int[] indexBefore = indexes(next, from);
+        int[] indexAfter = indexes(from, next);
         int moved = 0;
-        long necessary = 0;
+        int necessary = 0;
         for (int partition = 0; partition < next.partitions(); partition++) {
-            List<RingMember> before = replicas(from, partition);
-            List<RingMember> gaining = new ArrayList<>(replicas(next, partition));
-            gaining.removeAll(before);
-            moved += gaining.size();
-            necessary += Math.max(notIn(from, gaining), notIn(next, before));
+            int[] before = replicas(from, partition, n);
+            int joining = 0;
+            for (int member : replicas(next, partition, n)) {
+                moved += DraftReplicas.contains(before, indexBefore[member]) ? 0 : 1;
+                joining += indexBefore[member] < 0 ? 1 : 0;
+            }
+            int leaving = 0;
+            for (int member : before) {
+                leaving += indexAfter[member] < 0 ? 1 : 0;
+            }
+            necessary += Math.max(joining, leaving);
         }
-        return new Option(next, (double) moved / Math.max(1, necessary), unevenness(next, n) + unevenness(next, 1));
+        return (double) moved / Math.max(1, necessary);
     }
 
     private static double unevenness(Placement placement, int n) {
@@ -162,16 +194,13 @@ final class Rebalancing {
         return sum;
     }
 
-    private List<RingMember> replicas(Placement placement, int partition) {
-        return Arrays.stream(placement.preferenceList(partition))
-                .limit(n)
-                .mapToObj(placement.members()::get)
-                .toList();
+    private static int[] replicas(Placement placement, int partition, int n) {
+        int[] list = placement.preferenceList(partition);
+        return Arrays.copyOf(list, Math.min(n, list.length));
     }
 
-    private static long notIn(Placement placement, List<RingMember> some) {
-        return some.stream()
-                .filter(member -> !placement.members().contains(member))
-                .count();
+    /** Returns the index that each member of a placement has in another one; -1 if it has none. */
+    private static int[] indexes(Placement placement, Placement other) {
+        return placement.members().stream().mapToInt(other.members()::indexOf).toArray();
     }
 }

@@ -9,7 +9,9 @@ import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +73,30 @@ class ClusterStateTest {
         assertThat(five.join(member("g")).latest().storedBy("g", 1))
                 .isEqualTo(raised.join(member("g")).latest().storedBy("g", 1))
                 .isNotEqualTo(three.join(member("g")).latest().storedBy("g", 1));
+    }
+
+    @Test
+    void nextOwners_suitTheNOfEachStore_whetherConfiguredOrChanged() {
+        List<Member> six = Stream.of("a", "b", "c", "d", "e", "f")
+                .map(ClusterStateTest::member)
+                .toList();
+        ClusterState three = ClusterState.first(six, 256, 3);
+        ClusterState configured = three.withStores(Map.of("carts", 5));
+        StoreQuorum threeCopies = new StoreQuorum("carts", 3, 2, 2);
+        StoreQuorum fiveCopies = new StoreQuorum("carts", 5, 3, 3);
+        ClusterState raised = three.quorum(threeCopies, fiveCopies).advance().advance();
+        ClusterState lowered =
+                configured.quorum(fiveCopies, threeCopies).advance().advance();
+        assertThat(takenByNewMember(configured))
+                .isEqualTo(takenByNewMember(configured.moved("a", new Address("elsewhere", 1))))
+                .isEqualTo(takenByNewMember(raised))
+                .isNotEqualTo(takenByNewMember(three));
+        assertThat(takenByNewMember(lowered)).isEqualTo(takenByNewMember(three));
+        assertThat(ClusterStateCodec.encode(configured)).isEqualTo(ClusterStateCodec.encode(three));
+    }
+
+    private static BitSet takenByNewMember(ClusterState state) {
+        return state.join(member("g")).latest().storedBy("g", 1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
@@ -20,6 +21,7 @@ class RebalancingTest {
 
     private static final int N = 3;
     private static final int PARTITIONS = 256;
+    private static final int CASES = Integer.getInteger("rebalancing.cases", 60);
 
     @Test
     void sharesAreExact_afterAnyChanges() {
@@ -33,7 +35,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone"));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members, N);
+                placement = Rebalancing.of(placement, members, List.of(N));
                 assertThat(placement.members()).isEqualTo(members);
                 int total = members.stream().mapToInt(RingMember::weight).sum();
                 int[] given = given(placement);
@@ -56,13 +58,13 @@ class RebalancingTest {
                     members.add(new RingMember(
                             random.nextInt(100) + "-new-" + change, weight, "zone-" + random.nextInt(3)));
                     members.sort(Comparator.comparing(RingMember::id));
-                    placement = Rebalancing.of(placement, members, N);
+                    placement = Rebalancing.of(placement, members, List.of(N));
                 }
                 RingMember old = members.remove(random.nextInt(members.size()));
                 RingMember heir = new RingMember(random.nextInt(100) + "-heir-" + change, old.weight(), old.zone());
                 members.add(heir);
                 members.sort(Comparator.comparing(RingMember::id));
-                Placement next = Rebalancing.of(placement, members, N);
+                Placement next = Rebalancing.of(placement, members, List.of(N));
                 for (int partition = 0; partition < 64; partition++) {
                     List<RingMember> expected = new ArrayList<>(list(placement, partition));
                     expected.replaceAll(member -> member.equals(old) ? heir : member);
@@ -103,7 +105,7 @@ class RebalancingTest {
                     members.add(new RingMember("new-" + change, 1 + random.nextInt(3), "zone-" + random.nextInt(N)));
                 }
                 members.sort(Comparator.comparing(RingMember::id));
-                placement = Rebalancing.of(placement, members, N);
+                placement = Rebalancing.of(placement, members, List.of(N));
                 for (int partition = 0; partition < placement.partitions(); partition++) {
                     assertThat(zones(placement, partition))
                             .as("partition %d", partition)
@@ -126,7 +128,7 @@ class RebalancingTest {
     void oneByOneTo30_eachCopiesLittleMoreThanTheNewShare_andTheLoadStaysEven(int zones) {
         Placement placement = Placement.of(inTurn(1, zones), PARTITIONS);
         for (int nodes = 2; nodes <= 30; nodes++) {
-            Placement next = Rebalancing.of(placement, inTurn(nodes, zones), N);
+            Placement next = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
             double ideal = (double) Math.min(N, nodes) * PARTITIONS / nodes;
             assertThat(copies(placement, next, N)).as("%d nodes", nodes).isLessThanOrEqualTo((int)
                     Math.ceil(1.2 * ideal));
@@ -143,7 +145,7 @@ class RebalancingTest {
             List<RingMember> rest = new ArrayList<>(placement.members());
             rest.remove(nodes / 2);
             double ideal = (double) N * PARTITIONS / nodes;
-            assertThat(copies(placement, Rebalancing.of(placement, rest, N), N))
+            assertThat(copies(placement, Rebalancing.of(placement, rest, List.of(N)), N))
                     .as("%d nodes", nodes)
                     .isLessThanOrEqualTo((int) Math.ceil(1.2 * ideal));
         }
@@ -154,11 +156,11 @@ class RebalancingTest {
     void leave_ofAnyMemberOfAGrownCluster_copiesLittleMoreThanItHad(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
         for (int nodes = 4; nodes <= 16; nodes++) {
-            placement = Rebalancing.of(placement, inTurn(nodes, zones), N);
+            placement = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
             for (RingMember leaving : placement.members()) {
                 List<RingMember> rest = new ArrayList<>(placement.members());
                 rest.remove(leaving);
-                assertThat(copies(placement, Rebalancing.of(placement, rest, N), N))
+                assertThat(copies(placement, Rebalancing.of(placement, rest, List.of(N)), N))
                         .as("%s of %d nodes", leaving.id(), nodes)
                         .isLessThanOrEqualTo((int) Math.ceil(1.2 * copiesOn(leaving, placement, N)));
             }
@@ -167,46 +169,71 @@ class RebalancingTest {
 
     @Test
     void anyJoinOrLeave_withAnyZonesWeightsAndN_copiesLittleMoreThanThatMemberHas() {
-        Cases.check(Integer.getInteger("rebalancing.cases", 60), random -> {
-            int n = 1 + random.nextInt(5);
-            int zones = 1 + random.nextInt(6);
-            Placement placement = Placement.of(inTurn(1 + random.nextInt(12), zones), PARTITIONS);
-            for (int change = 0; change < 10; change++) {
-                List<RingMember> members = new ArrayList<>(placement.members());
-                RingMember one =
-                        new RingMember("new-" + change, 1 + random.nextInt(3), "zone-" + random.nextInt(zones));
-                if (members.size() > 1 && random.nextBoolean()) {
-                    one = members.remove(random.nextInt(members.size()));
-                } else {
-                    members.add(one);
-                    members.sort(Comparator.comparing(RingMember::id));
-                }
-                Placement next = Rebalancing.of(placement, members, n);
-                if (isTooHeavy(one, members, n)) {
-                    placement = next;
-                    continue;
-                }
-                assertThat((double) copies(placement, next, n))
-                        .as("N = %d, %s and %s", n, one, placement.members())
-                        .isLessThanOrEqualTo(1.2 * (copiesOn(one, placement, n) + copiesOn(one, next, n)));
-                placement = next;
-            }
-        });
+        Cases.check(CASES, random -> joinAndLeave(random, List.of(1 + random.nextInt(5)), 3));
     }
 
-    /** A new member whose weight asks for more than one copy of everything passes the rest on to others. */
-    private static boolean isTooHeavy(RingMember one, List<RingMember> members, int n) {
-        return members.contains(one)
-                && one.weight() > 1
-                && one.weight() * n
-                        > members.stream().mapToInt(RingMember::weight).sum();
+    @Test
+    void anyJoinOrLeave_withSeveralN_copiesLittleMoreThanThatMemberHas_forEachN() {
+        Cases.check(CASES / 4, random -> joinAndLeave(random, someN(random, 2 + random.nextInt(2)), 3));
+    }
+
+    @Test
+    void anyJoinOrLeave_withVeryHeavyMembers_copiesLittleMoreThanThatMemberHas() {
+        Cases.check(CASES / 4, random -> joinAndLeave(random, someN(random, 1 + random.nextInt(3)), 10));
+    }
+
+    private static List<Integer> someN(SplittableRandom random, int count) {
+        return random.ints(1, 6).distinct().limit(count).boxed().toList();
+    }
+
+    private static void joinAndLeave(SplittableRandom random, List<Integer> ns, int weightMax) {
+        int zones = 1 + random.nextInt(6);
+        Placement placement = Placement.of(inTurn(1 + random.nextInt(12), zones), PARTITIONS);
+        for (int change = 0; change < 10; change++) {
+            List<RingMember> members = new ArrayList<>(placement.members());
+            RingMember one =
+                    new RingMember("new-" + change, 1 + random.nextInt(weightMax), "zone-" + random.nextInt(zones));
+            if (members.size() > 1 && random.nextBoolean()) {
+                one = members.remove(random.nextInt(members.size()));
+            } else {
+                members.add(one);
+                members.sort(Comparator.comparing(RingMember::id));
+            }
+            Placement next = Rebalancing.of(placement, members, ns);
+            for (int n : ns) {
+                assertThat((double) copies(placement, next, n))
+                        .as("N = %d of %s, %s and %s", n, ns, one, placement.members())
+                        .isLessThanOrEqualTo(1.2 * (copiesOn(one, placement, n) + copiesOn(one, next, n)));
+            }
+            placement = next;
+        }
+    }
+
+    @Test
+    void heavyMember_getsNearlyOneCopyOfEverything_andItsExactShareWhenTheClusterHasGrown() {
+        RingMember heavy = new RingMember("strong", 10, "zone");
+        Placement placement = Placement.of(Members.equal(8), PARTITIONS);
+        for (int nodes = 8; nodes <= 50; nodes++) {
+            List<RingMember> members = new ArrayList<>(Members.equal(nodes));
+            members.add(heavy);
+            Placement next = Rebalancing.of(placement, members, List.of(N));
+            RingMember joining = nodes == 8 ? heavy : members.get(nodes - 1);
+            assertThat((double) copies(placement, next, N))
+                    .as("%d nodes", nodes)
+                    .isLessThanOrEqualTo(1.2 * copiesOn(joining, next, N));
+            assertThat((double) copiesOn(heavy, next, N))
+                    .as("%d nodes", nodes)
+                    .isGreaterThan(0.9 * PARTITIONS * Math.min(1, N * 10.0 / (nodes + 10)));
+            placement = next;
+        }
+        assertThat((double) given(placement)[50]).isCloseTo(PARTITIONS * 10.0 / 60, Offset.strictOffset(1.0));
     }
 
     @Test
     void join_alsoOfTheFirstMembers_movesPartitionsOnlyToTheNewOne() {
         Placement placement = Placement.of(Members.equal(1), PARTITIONS);
         for (int nodes = 2; nodes <= 9; nodes++) {
-            Placement next = Rebalancing.of(placement, Members.equal(nodes), N);
+            Placement next = Rebalancing.of(placement, Members.equal(nodes), List.of(N));
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 assertThat(next.owner(partition)).isIn(placement.owner(partition), nodes - 1);
             }
@@ -218,7 +245,7 @@ class RebalancingTest {
     void zoneThatOutgrowsTheOthers_takesPartitionsFromThem() {
         Placement placement = Placement.of(inTurn(3, 3), PARTITIONS);
         for (int nodes = 4; nodes <= 12; nodes++) {
-            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)), N);
+            placement = Rebalancing.of(placement, Members.of(nodes, i -> 1, i -> "zone-" + Math.min(i, 2)), List.of(N));
             assertThat(given(placement)[0]).as("%d nodes", nodes).isLessThanOrEqualTo(2 * PARTITIONS / nodes);
         }
     }

@@ -2,6 +2,7 @@ package io.dynamo.core.ring;
 
 import io.dynamo.core.ring.PartitionStrategies.Layout;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
@@ -80,7 +81,7 @@ final class RingFigures {
         System.out.println("strategy,members after the join,copies moved / fair share of the new member");
         Placement placement = Placement.of(Members.equal(1), PARTITIONS);
         for (int members = 2; members <= NODES; members++) {
-            Placement next = Rebalancing.of(placement, Members.equal(members), 3);
+            Placement next = Rebalancing.of(placement, Members.equal(members), List.of(3));
             print(1, members, moved(tokens(members - 1), tokens(members), members));
             Layout before = PartitionStrategies.equalPartitions(placement);
             Layout after = PartitionStrategies.equalPartitions(next);

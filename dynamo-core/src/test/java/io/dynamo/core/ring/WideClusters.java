@@ -19,6 +19,7 @@ public final class WideClusters {
     public static ClusterState of(List<Member> members, int owners, int partitions) {
         List<RingMember> onRing =
                 members.stream().limit(owners).map(Member::onRing).toList();
-        return new ClusterState(1, 3, 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+        return new ClusterState(
+                1, new ConfiguredN(3), 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 }
