@@ -456,6 +456,7 @@ public final class ClusterState {
                 .sorted(Comparator.comparing(RingMember::id))
                 .toList();
         Placement then = Rebalancing.of(owners, to, configuredN.inUse(owners)).with(quorums);
+        ClusterStateCodec.checkFits(all.size(), then.quorums().size());
         return then.digest() == owners.digest()
                 ? with(number + 1, Phase.STABLE, withoutLeaving(all), then, null)
                 : with(number + 1, Phase.COPYING, all, owners, then);

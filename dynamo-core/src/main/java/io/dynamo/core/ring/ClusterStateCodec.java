@@ -33,6 +33,18 @@ public final class ClusterStateCodec {
 
     private ClusterStateCodec() {}
 
+    /** Refuses a change whose state could not be decoded. */
+    static void checkFits(int members, int quorums) {
+        if (members > MEMBERS_MAX) {
+            throw new IllegalArgumentException("the cluster would have " + members + " node ids; allowed: "
+                    + MEMBERS_MAX + ", with those of removed members: give the new node one of these");
+        }
+        if (quorums >= QUORUMS_MAX) {
+            throw new IllegalArgumentException(
+                    quorums + " stores would have their own N, R and W; allowed: " + (QUORUMS_MAX - 1));
+        }
+    }
+
     public static byte[] encode(ClusterState state) {
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,23 @@ class ClusterStateTest {
         assertThatThrownBy(() -> full.replace("a", "y"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("3 members on 2 partitions");
+    }
+
+    /** A state that cannot be decoded would stop every member that votes on it. */
+    @Test
+    void moreIdsThanAStateHolds_areRefused_butRemovedOnesMayJoinAgain() {
+        List<Member> members = IntStream.range(1_000, 2_000)
+                .mapToObj(i -> member("n" + i).as(i < 1_003 ? Standing.JOINED : Standing.REMOVED))
+                .toList();
+        ClusterState full = WideClusters.of(members, 3, 16);
+
+        assertThatThrownBy(() -> full.join(member("new")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("1001 node ids; allowed: 1000");
+        assertThatThrownBy(() -> full.replace("n1000", "new")).hasMessageContaining("1001 node ids");
+        assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(full.replace("n1000", "n1999")))
+                        .present())
+                .contains("n1999");
     }
 
     @Test
