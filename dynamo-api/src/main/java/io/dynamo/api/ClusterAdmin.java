@@ -25,12 +25,13 @@ public interface ClusterAdmin {
     Membership members();
 
     /**
-     * Shows what a change would move, and changes nothing. It asks an owner of each moving partition for its size, which
-     * takes 12 s at most.
+     * Shows what a change would move, and changes nothing. It asks an owner of each moving partition for its size, for
+     * about 10 s at most.
      *
      * @param change the change
      * @return the members and moves at its beginning. Completed exceptionally with an {@link IllegalArgumentException} if the
-     *     change is not possible, such as the departure of the last member
+     *     change is not possible, such as the departure of the last member; or with an {@link IllegalStateException} if
+     *     another change is about to end, or no node answers
      */
     CompletionStage<Membership> plan(ClusterChange change);
 
@@ -98,9 +99,9 @@ public interface ClusterAdmin {
     /**
      * A partition that moves. If stores differ in N, it has a move for each N whose owners change.
      *
-     * <p>Only a plan has keys and bytes; they are 0 otherwise. They are counted by one owner, up to 1,024 keys and 4 MiB of
-     * a store in the partition, and estimated from a sample above that. If no owner answers, they are the mean of the other
-     * partitions.
+     * <p>Only a plan has keys and bytes; they are 0 otherwise. One owner counts them. Above 4,096 keys in the partition it estimates
+     * their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may miss rare large values. Several
+     * stores share these limits. If no owner answers, they are the mean of the other partitions.
      *
      * @param partition its number
      * @param stores the stores with this N; the empty name stands for all that have no N of their own

@@ -65,8 +65,12 @@ final class EmbeddedAdmin implements ClusterAdmin {
         core.limit().stack().check();
         CompletableFuture<Membership> ended = new CompletableFuture<>();
         if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
-            awaitStart(join, core.runtime().nanoTime() + START_NANOS, ended);
-            return unlessClosed(ended);
+            return unlessClosed(CompletableFuture.runAsync(
+                            () -> check(join), core.runtime().callbacks())
+                    .thenCompose(possible -> {
+                        awaitStart(join, core.runtime().nanoTime() + START_NANOS, ended);
+                        return ended;
+                    }));
         }
         var unused = core.membership().change(state -> successor(state, change)).whenComplete((state, failure) -> {
             if (failure == null) {
@@ -83,11 +87,25 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 closed, Function.identity(), core.runtime().callbacks());
     }
 
+    /** Refuses a join that would be refused to the node. One that has begun is possible. */
+    private void check(MemberChange join) {
+        ClusterState state = core.membership().state();
+        ClusterState.Member member = state.member(join.node());
+        if (member == null || member.standing() == Standing.REMOVED) {
+            var unused = successor(state, join);
+        } else if (member.standing() == Standing.LEAVING) {
+            throw new IllegalArgumentException(
+                    "node " + join.node() + " is leaving: abort that, or wait until it has left");
+        }
+    }
+
     /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
     private void awaitStart(MemberChange join, long endNanos, CompletableFuture<Membership> ended) {
         ClusterState state = core.membership().state();
         ClusterState.Member member = state.member(join.node());
-        if (member != null && member.standing() == Standing.JOINED) {
+        if (core.health().problem().startsWith(ClusterState.REMOVED)) {
+            ended.completeExceptionally(unfinished("was removed"));
+        } else if (member != null && member.standing() == Standing.JOINED) {
             awaitEnd(join, state.number(), ended);
         } else if (core.runtime().nanoTime() - endNanos > 0) {
             ended.completeExceptionally(new CancellationException(

@@ -133,6 +133,17 @@ class ClusterAdminTest {
     }
 
     @Test
+    void join_thatCannotHappen_isRefusedAtOnce() {
+        try (LocalCluster cluster = DynamoNode.local(2, DynamoConfig.empty().with("cluster.partitions", 2))) {
+            assertThat(cluster.node("a").admin().change(MemberChange.join("c")))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(IllegalArgumentException.class)
+                    .withMessageContaining("no other one can join");
+        }
+    }
+
+    @Test
     void impossibleChange_isRefusedWithItsReason() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             DynamoNode node = cluster.node("a");

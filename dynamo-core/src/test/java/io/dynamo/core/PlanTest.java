@@ -115,6 +115,35 @@ class PlanTest {
     }
 
     @Test
+    void partitionsWithoutALivingOwner_getTheMeanOfTheOthers() {
+        try (LocalCluster cluster = DynamoNode.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
+            write(cluster, "notes", 1, 800, 10);
+            cluster.kill("c");
+
+            assertThat(plan(cluster, new StoreQuorum("notes", 2, 1, 1)))
+                    .filteredOn(move -> move.from().equals(List.of("c")))
+                    .isNotEmpty()
+                    .allSatisfy(move -> assertThat(move.keys()).isCloseTo(800 / 16, withinPercentage(15)));
+        }
+    }
+
+    @Test
+    void largeValuesWithTheFirstKeys_areNotTakenForTheRule() {
+        try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
+            write(cluster, "notes", 1, 6_000, 100);
+            var notes = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
+            for (int i = 0; i < 600; i++) {
+                notes.put("a" + i, "x".repeat(20_000), Context.none());
+            }
+
+            assertThat(plan(cluster, MemberChange.join("b")).stream()
+                            .mapToLong(Move::bytes)
+                            .sum())
+                    .isCloseTo(600 * 20_000 + 6_600 * 200, withinPercentage(30));
+        }
+    }
+
+    @Test
     void largePartition_isEstimated() {
         int keys = 24_000;
         try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {

@@ -243,6 +243,8 @@ public final class AdminCommand {
             out.println("  dynamo.node.weight = " + join.weight());
             out.println("  dynamo.node.zone = \"" + join.zone() + "\"");
             out.println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
+        } else {
+            err.println(join.node() + " is a member already");
         }
         return change(client, join);
     }

@@ -49,21 +49,24 @@ final class RemoteAdmin implements ClusterAdmin {
     @Override
     public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return ask(change, true, PLAN_LIMIT).whenCompleteAsync((plan, failure) -> {}, connection.callbacks());
+        return asEmbedded(ask(change, true, PLAN_LIMIT));
     }
 
     @Override
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
-        return ask(change, false, CHANGE_LIMIT)
-                .handleAsync(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                return done;
-                            }
-                            throw new CompletionException(asEmbedded(RemoteAsyncStore.unwrap(failure)));
-                        },
-                        connection.callbacks());
+        return asEmbedded(ask(change, false, CHANGE_LIMIT));
+    }
+
+    private CompletionStage<Membership> asEmbedded(CompletionStage<Membership> answer) {
+        return answer.handleAsync(
+                (done, failure) -> {
+                    if (failure == null) {
+                        return done;
+                    }
+                    throw new CompletionException(asEmbedded(RemoteAsyncStore.unwrap(failure)));
+                },
+                connection.callbacks());
     }
 
     /** Returns the failure that an embedded node reports for a change whose end it does not know. */

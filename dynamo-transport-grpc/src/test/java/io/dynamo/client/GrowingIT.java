@@ -304,7 +304,9 @@ class GrowingIT {
             try (DynamoNode d = join("d", three.seed("a"), "node.weight", "2", "node.zone", "west")) {
                 assertThat(exit.join()).isZero();
                 assertThat(d.admin().members().phase()).isEqualTo(Phase.STABLE);
-                assertThat(run(three, "add", "d")).isEqualTo(run(three, "members"));
+                assertThat(run(three, "add", "d"))
+                        .startsWith("d is a member already")
+                        .endsWith(run(three, "members"));
             }
         }
     }

@@ -174,7 +174,7 @@ public record NodeSettings(
      * @param every the pause between two comparisons of the same replicas; empty for never
      * @param objectsMax the maximum number of records that one comparison transfers at the same time
      * @param exchangesMax the maximum number of comparisons that a node runs at the same time
-     * @param bytesPerSecond the maximum number of bytes per second that a node reads, sends and indexes
+     * @param bytesPerSecond the maximum number of bytes per second that a node indexes, and transfers in the exchanges that it starts
      * @param purgeEvery the interval between searches for old tombstones; empty for never
      * @param purgeEntries the number of entries of ended incarnations at which a version vector is pruned; empty for
      *     never

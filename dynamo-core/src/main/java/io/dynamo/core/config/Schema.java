@@ -268,7 +268,7 @@ final class Schema {
             "anti-entropy.rate",
             SettingType.bytes("1KiB", "1024GiB"),
             "16MiB",
-            "Maximum number of bytes per second that a node reads, sends and indexes for anti-entropy.");
+            "Maximum number of bytes per second that a node indexes, and transfers in its own comparisons and copies.");
     static final SettingDefinition<Duration> BACKGROUND_P99_MAX = SettingDefinition.of(
             "background.p99-max",
             SettingType.duration("1ms", "1m"),

@@ -13,19 +13,20 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how much this node stores of a partition. A small store is counted. Of a large one only the beginning is read, so
- * that requests on the same lane do not wait long.
+ * Tells how much this node stores of a partition. A small store is counted. Of a large one only a sample is read, so that
+ * requests on the same lane do not wait long: the first digests, as these are sorted by a hash of their keys.
  */
 final class SizeRequestHandler {
 
-    private static final int RECORDS_MAX = 1_024;
+    private static final int RECORDS_MAX = 256;
     private static final int BYTES_MAX = 4 << 20;
     /** Estimates the number of keys with a standard error of 1.6 %. */
     private static final int DIGESTS_MAX = 4_096;
+    /** The stores of a partition share these limits, but each gets at least this part. */
+    private static final int PARTS_MAX = 32;
 
     private SizeRequestHandler() {}
 
@@ -46,50 +47,45 @@ final class SizeRequestHandler {
     }
 
     private static List<StoreSize> sizes(StorageEngine engine, int partition) {
-        List<StoreSize> sizes = new ArrayList<>();
-        String store = firstStore(engine, StoredKey.partitionRange(partition), partition);
-        while (store != null) {
-            byte[] range = StoredKey.storeRange(store, partition);
-            sizes.add(size(engine, store, range));
-            store = firstStore(engine, StoredKey.endOf(range), partition);
+        List<String> stores = new ArrayList<>();
+        String next = firstStore(engine, StoredKey.digestsOf(partition), partition);
+        while (next != null) {
+            stores.add(next);
+            next = firstStore(engine, StoredKey.endOf(StoredKey.storeRange(next, partition)), partition);
         }
-        return sizes;
+        int parts = Math.min(stores.size(), PARTS_MAX);
+        return stores.stream()
+                .map(store -> size(engine, store, partition, parts))
+                .toList();
     }
 
     private static @Nullable String firstStore(StorageEngine engine, byte[] from, int partition) {
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, from, StoredKey.endOfPartition(partition))) {
-            return scan.hasNext() ? StoredKey.parse(scan.next().getKey()).store() : null;
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, from, StoredKey.endOfPartition(partition))) {
+            return scan.hasNext() ? StoredKey.ofTreeKey(scan.next().getKey()).store() : null;
         }
     }
 
-    private static StoreSize size(StorageEngine engine, String store, byte[] range) {
+    /** Measures a store with one of so many parts of the limits. */
+    private static StoreSize size(StorageEngine engine, String store, int partition, int parts) {
+        byte[] range = StoredKey.storeRange(store, partition);
+        long keys = 0;
         long records = 0;
         long bytes = 0;
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, range, StoredKey.endOf(range))) {
-            for (; scan.hasNext(); records++) {
-                if (records == RECORDS_MAX || bytes > BYTES_MAX) {
-                    long keys = Math.max(records, keys(engine, range));
-                    return new StoreSize(store, keys, bytes / records * keys);
-                }
-                Map.Entry<byte[], byte[]> record = scan.next();
-                bytes += record.getKey().length + record.getValue().length;
-            }
-        }
-        return new StoreSize(store, records, bytes);
-    }
-
-    /** Digests are sorted by a hash of their keys, so the position of the last one read tells which share of all was read. */
-    private static long keys(StorageEngine engine, byte[] range) {
-        long count = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, range, StoredKey.endOf(range))) {
             while (scan.hasNext()) {
-                byte[] treeKey = scan.next().getKey();
-                if (++count == DIGESTS_MAX) {
-                    double share = (double) (StoredKey.ofTreeKey(treeKey).treePosition() >>> 1) / Long.MAX_VALUE;
-                    return Math.round(count / share);
+                StoredKey key = StoredKey.ofTreeKey(scan.next().getKey());
+                if (records < RECORDS_MAX / parts && bytes < BYTES_MAX / parts) {
+                    byte[] record = engine.get(KeySpace.RECORDS, key.bytes());
+                    records++;
+                    bytes += record == null ? 0 : key.bytes().length + record.length;
+                }
+                if (++keys == DIGESTS_MAX / parts) {
+                    // The position of the last digest tells which share of all was read.
+                    keys = Math.round(keys * (double) Long.MAX_VALUE / (key.treePosition() >>> 1));
+                    break;
                 }
             }
         }
-        return count;
+        return new StoreSize(store, keys, Math.round((double) bytes / Math.max(1, records) * keys));
     }
 }

@@ -57,9 +57,9 @@ final class SizeSurvey {
             return;
         }
         int partition = partitions.element();
-        // The first owners have all stores, whatever their N.
+        // Only these have all stores, whatever their N.
         Peer owner = Arrays.stream(lane.routing().get().preferenceList(partition))
-                .limit(lane.routing().get().replicasMax())
+                .limit(lane.routing().get().replicasMin())
                 .filter(peer -> (peer.isSelf() || peer.isLinked()) && !failed.contains(peer))
                 .findFirst()
                 .orElse(null);

@@ -20,7 +20,7 @@ public record CompareTreesResponse(
     public enum State {
         /** The trees were compared. */
         READY(0),
-        /** The responder is still building its tree: try again later. */
+        /** The responder is still building its tree, or is about to copy the partition in ranges: try again later. */
         BUILDING(1),
         /** The responder computes digests differently: comparing works only between equal versions. */
         OTHER_FORMAT(2);
