@@ -30,8 +30,9 @@ public interface ClusterAdmin {
      *
      * @param change the change
      * @return the members and moves at its beginning. Completed exceptionally with an {@link IllegalArgumentException} if the
-     *     change is not possible, such as the departure of the last member; or with an {@link IllegalStateException} if
-     *     another change is about to end, or no node answers
+     *     change is not possible, such as the departure of the last member; with an {@link IllegalStateException} if
+     *     another change is about to end, or no node answers; or with an {@link OverloadedException} if the node is
+     *     computing eight plans already
      */
     CompletionStage<Membership> plan(ClusterChange change);
 
@@ -42,9 +43,9 @@ public interface ClusterAdmin {
      * @param change the change
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible; with a {@link java.util.concurrent.CancellationException}
-     *     if it was aborted, or the new node did not come; with a {@link SecurityException} if the certificate of a remote client does not allow changes; or
-     *     with an {@link IllegalStateException} if its end is not known, as when no majority of the members agrees within 20 s. A
-     *     remote client tries each member for that long
+     *     if it was aborted, or the new node did not come; with a {@link SecurityException} if the certificate
+     *     of a remote client does not allow changes; or with an {@link IllegalStateException} if its end is not known,
+     *     as when no majority of the members agrees within 20 s. A remote client tries each member for that long
      */
     CompletionStage<Membership> change(ClusterChange change);
 

@@ -3,6 +3,7 @@ package io.dynamo.core;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
+import io.dynamo.api.OverloadedException;
 import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
@@ -12,6 +13,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.wire.SizeResponse;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Changes the cluster through one node. Thread: any. */
@@ -27,8 +30,11 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long START_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** Any client may ask for a plan, and each one costs a thread and requests to the owners. */
+    private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
+    private final AtomicInteger plans = new AtomicInteger();
     // Fails when the node is closed: nobody would tell of the end of a change then.
     private final CompletableFuture<Membership> closed = new CompletableFuture<>();
 
@@ -45,11 +51,18 @@ final class EmbeddedAdmin implements ClusterAdmin {
     public CompletionStage<Membership> plan(ClusterChange change) {
         Objects.requireNonNull(change, "change");
         core.limit().stack().check();
+        if (plans.incrementAndGet() > PLANS_MAX) {
+            plans.decrementAndGet();
+            return CompletableFuture.failedStage(new OverloadedException(
+                    "node " + core.id() + " is computing " + PLANS_MAX + " plans already: try again in a second",
+                    Duration.ofSeconds(1)));
+        }
         // Not on the caller's thread, which may be one of the network: choosing the next owners can take seconds.
         return unlessClosed(CompletableFuture.supplyAsync(
                         () -> successor(core.membership().state(), change),
                         core.runtime().callbacks())
-                .thenCompose(this::sized));
+                .thenCompose(this::sized)
+                .whenComplete((plan, failure) -> plans.decrementAndGet()));
     }
 
     private CompletableFuture<Membership> sized(ClusterState next) {

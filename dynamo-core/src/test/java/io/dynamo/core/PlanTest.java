@@ -12,13 +12,18 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
+import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.StoreQuorum;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A plan says which partitions, keys and bytes would move from whom to whom. */
+/** A plan lists the moving partitions with their keys, bytes, present owners and next owners. */
 class PlanTest {
 
     private static final DynamoConfig FEW_PARTITIONS = DynamoConfig.empty().with("cluster.partitions", 16);
@@ -140,6 +145,26 @@ class PlanTest {
                             .mapToLong(Move::bytes)
                             .sum())
                     .isCloseTo(600 * 20_000 + 6_600 * 200, withinPercentage(30));
+        }
+    }
+
+    @Test
+    void ninthPlanAtOnce_isRefused_untilAnotherHasEnded() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Supplier<CompletableFuture<?>> plan =
+                    () -> cluster.node("a").admin().plan(MemberChange.join("d")).toCompletableFuture();
+            List<CompletableFuture<?>> plans = Stream.generate(plan).limit(9).toList();
+            cluster.time.runUntil(() -> plans.stream().allMatch(CompletableFuture::isDone), Duration.ofMinutes(1));
+
+            assertThat(plans.subList(0, 8)).noneMatch(CompletableFuture::isCompletedExceptionally);
+            assertThat(plans.get(8))
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(OverloadedException.class);
+
+            CompletableFuture<?> later = plan.get();
+            cluster.time.runUntil(later::isDone, Duration.ofMinutes(1));
+            assertThat(later).isCompleted();
         }
     }
 

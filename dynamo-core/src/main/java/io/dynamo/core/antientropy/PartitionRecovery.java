@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * exchange has succeeded. An owner that cannot be reached delays only its own partitions.
  *
  * <p>A partition that moves is first copied in ranges from one present owner. Then it is compared in the same way, and each
- * owner must confirm it to each other one (Dynamo §4.9). The change does not go on before that, so no former owner deletes what a next one lacks.
+ * owner must confirm it to each other one (Dynamo §4.9). The change does not go on before that, so no former
+ * owner deletes what a next one lacks.
  *
  * <p>Confined to the lane, except {@link #waitingFor}.
  */
