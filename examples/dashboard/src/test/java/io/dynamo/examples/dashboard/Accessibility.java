@@ -22,6 +22,18 @@ final class Accessibility {
           .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`)))
         """;
 
+    /**
+     * A window that has changed its size is drawn anew some frames later. {@code waitForFunction} cannot wait for that:
+     * it calls {@code eval} in each frame, which the page's content security policy forbids.
+     */
+    private static final String OVERHANG = """
+        async () => {
+          const overhang = () => Math.max(0, document.documentElement.scrollWidth - innerWidth);
+          for (let frame = 0; frame < 60 && overhang() > 0; frame++) await new Promise(requestAnimationFrame);
+          return overhang();
+        }
+        """;
+
     private Accessibility() {}
 
     static List<?> seriousFaults(Page page) {
@@ -58,8 +70,7 @@ final class Accessibility {
 
     /** Nothing sticks out of the window, and every control is big enough to hit. */
     static void assertFits(Page page) {
-        // A window that has changed its size is drawn anew in the next frame.
-        page.waitForFunction("document.documentElement.scrollWidth <= innerWidth");
+        assertThat(page.evaluate(OVERHANG)).as("pixels beside the window").isEqualTo(0);
         Object small = page.evaluate("[...document.querySelectorAll('button, input, select')].filter(e => { const r ="
                 + " (e.type === 'checkbox' ? e.closest('label') : e).getBoundingClientRect(); return r.width > 0 &&"
                 + " (r.width < 24 || r.height < 24); }).map(e => e.outerHTML)");

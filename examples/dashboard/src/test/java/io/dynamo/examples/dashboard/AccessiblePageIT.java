@@ -3,6 +3,7 @@ package io.dynamo.examples.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.dynamo.examples.dashboard.TestBrowser.next;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.microsoft.playwright.BrowserContext;
@@ -36,6 +37,23 @@ class AccessiblePageIT extends PageFixture {
                 page.click("#tab-" + tab);
                 assertThat(Accessibility.seriousFaults(page)).as(tab).isEmpty();
             }
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    /** The check itself, under the page's content security policy, which forbids {@code eval}. */
+    @Test
+    void checkOfTheWidth_waitsForTheNextDrawing_andFindsAPageThatStaysTooWide() {
+        try (BrowserContext context = browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            page.evaluate("""
+                let looks = 0;
+                Object.defineProperty(document.documentElement, "scrollWidth",
+                  { get: () => ++looks <= 3 ? 500 : 390, configurable: true }) && null
+                """);
+            Accessibility.assertFits(page);
+            page.evaluate("delete document.documentElement.scrollWidth; document.body.style.minWidth = '500px'");
+            assertThatThrownBy(() -> Accessibility.assertFits(page)).hasMessageContaining("pixels beside the window");
         }
         assertThat(faults).isEmpty();
     }
