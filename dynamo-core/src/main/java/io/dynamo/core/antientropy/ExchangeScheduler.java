@@ -3,19 +3,17 @@ package io.dynamo.core.antientropy;
 import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.antientropy.ExchangeResult.State;
+import io.dynamo.core.antientropy.Timetable.Pair;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -35,14 +33,11 @@ final class ExchangeScheduler {
     private final AntiEntropyContext context;
     private final NodeRuntime runtime;
     private final RandomGenerator random;
-    private final Map<Pair, Long> due =
-            new TreeMap<>(Comparator.comparingInt(Pair::partition).thenComparing(Pair::peer));
     private final Deque<Request> requested = new ArrayDeque<>();
     private final List<Exchange> running = new ArrayList<>();
+    private Timetable timetable = new Timetable();
     private long armedNanos = Long.MAX_VALUE;
     private boolean isClosed;
-
-    private record Pair(int partition, String peer) {}
 
     private record Request(int partition, Peer peer, long settleNanos, Mode mode, Consumer<ExchangeResult> done) {}
 
@@ -61,7 +56,7 @@ final class ExchangeScheduler {
         return Math.min(list.length, context.shared().routing().get().replicasMax());
     }
 
-    private void add(int partition) {
+    private void add(int partition, Timetable before) {
         long every = context.limits().everyNanos();
         if (every == 0) {
             return;
@@ -70,7 +65,8 @@ final class ExchangeScheduler {
         boolean isMine = false;
         for (int rank = 0; rank < owners(list); rank++) {
             if (isMine) {
-                due.put(new Pair(partition, list[rank].id()), runtime.nanoTime() + random.nextLong(every));
+                Pair pair = new Pair(partition, list[rank].id());
+                timetable.put(pair, before.nanosOr(pair, runtime.nanoTime() + random.nextLong(every)));
             }
             isMine |= list[rank].isSelf();
         }
@@ -117,11 +113,9 @@ final class ExchangeScheduler {
 
     /** Exchanges these partitions from now on, and no others. A pair of owners that stays keeps its time. */
     void schedule(Collection<Integer> partitions) {
-        List<Map.Entry<Pair, Long>> before =
-                due.entrySet().stream().map(Map.Entry::copyOf).toList();
-        due.clear();
-        partitions.forEach(this::add);
-        before.forEach(entry -> due.replace(entry.getKey(), entry.getValue()));
+        Timetable before = timetable;
+        timetable = new Timetable();
+        partitions.forEach(partition -> add(partition, before));
         startNext();
     }
 
@@ -155,7 +149,8 @@ final class ExchangeScheduler {
         if (isClosed) {
             return;
         }
-        Pair pair = next();
+        Pair pair = timetable.due(
+                runtime.nanoTime(), this::isLinked, Math.min(context.limits().everyNanos(), AGAIN_NANOS));
         Peer peer = pair == null ? null : peer(pair);
         if (requested.isEmpty() && peer == null) {
             armForTheNext();
@@ -167,13 +162,13 @@ final class ExchangeScheduler {
                 Request first = requested.remove();
                 begin(first);
             } else if (pair != null && peer != null) {
-                due.remove(pair);
+                timetable.remove(pair);
                 begin(new Request(
                         pair.partition(),
                         peer,
                         Exchange.SETTLE_NANOS,
                         Mode.COMPARE,
-                        result -> due.put(pair, runtime.nanoTime() + pause(result.state()))));
+                        result -> timetable.put(pair, runtime.nanoTime() + pause(result.state()))));
             }
             startNextLater();
         }
@@ -223,25 +218,9 @@ final class ExchangeScheduler {
         };
     }
 
-    /** Returns the pair that is due longest and whose other owner is linked. */
-    private @Nullable Pair next() {
-        long now = runtime.nanoTime();
-        Pair first = null;
-        long firstNanos = 0;
-        for (Map.Entry<Pair, Long> entry : due.entrySet()) {
-            long nanos = entry.getValue();
-            if (nanos - now > 0) {
-                continue;
-            }
-            Peer peer = peer(entry.getKey());
-            if (peer == null || !peer.isLinked()) {
-                entry.setValue(now + Math.min(context.limits().everyNanos(), AGAIN_NANOS));
-            } else if (first == null || nanos - firstNanos < 0) {
-                first = entry.getKey();
-                firstNanos = nanos;
-            }
-        }
-        return first;
+    private boolean isLinked(Pair pair) {
+        Peer peer = peer(pair);
+        return peer != null && peer.isLinked();
     }
 
     private @Nullable Peer peer(Pair pair) {
@@ -254,13 +233,9 @@ final class ExchangeScheduler {
     }
 
     private void armForTheNext() {
-        if (!due.isEmpty()) {
+        if (!timetable.isEmpty()) {
             long now = runtime.nanoTime();
-            long soonest = Long.MAX_VALUE;
-            for (long nanos : due.values()) {
-                soonest = Math.min(soonest, nanos - now);
-            }
-            arm(now + Math.max(1, soonest));
+            arm(now + Math.max(1, timetable.firstNanos() - now));
         }
     }
 

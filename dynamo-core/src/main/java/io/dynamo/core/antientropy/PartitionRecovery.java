@@ -43,6 +43,8 @@ final class PartitionRecovery {
     private final RecoveryState recovery;
     // The owners with which each partition must still be compared.
     private final Map<Integer, List<Peer>> open = new TreeMap<>();
+    // How often each owner occurs in them, by id.
+    private final Map<String, Integer> openByOwner = new TreeMap<>();
     // The owners with which it was compared, and on which data directories they were.
     private final Map<Integer, List<Compared>> done = new TreeMap<>();
     // The owners that have still to confirm a partition, by id.
@@ -96,6 +98,7 @@ final class PartitionRecovery {
         boolean isIdle = open.isEmpty();
         restarts++;
         open.clear();
+        openByOwner.clear();
         unconfirmed.clear();
         uncopied.clear();
         hasWarned = false;
@@ -103,7 +106,8 @@ final class PartitionRecovery {
             if (recovery.isIncomplete(partition)) {
                 // What is on disk counts.
                 antiEntropy.trees.forget(partition);
-                open.put(partition, new ArrayList<>(scheduler.others(partition)));
+                open.put(partition, new ArrayList<>());
+                scheduler.others(partition).forEach(peer -> await(partition, peer));
                 done.remove(partition);
                 kept.remove(partition);
                 if (routing().movingList(partition) != null
@@ -214,6 +218,11 @@ final class PartitionRecovery {
         return open.getOrDefault(partition, List.of());
     }
 
+    private void await(int partition, Peer peer) {
+        others(partition).add(peer);
+        openByOwner.merge(peer.id(), 1, Integer::sum);
+    }
+
     private void compared(int partition, Compared with, ExchangeResult result) {
         if (!result.hasAll() || with.isLost() || with.restart() != restarts) {
             return;
@@ -221,7 +230,9 @@ final class PartitionRecovery {
         if (needsConfirmation(partition, result) && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
             awaitConfirmation(partition, with.peer(), result);
         } else {
-            others(partition).remove(with.peer());
+            if (others(partition).remove(with.peer())) {
+                openByOwner.computeIfPresent(with.peer().id(), (id, count) -> count == 1 ? null : count - 1);
+            }
             done.computeIfAbsent(partition, ignored -> new ArrayList<>()).add(with);
             if (!result.isPeerRecovering()) {
                 kept.add(partition);
@@ -271,7 +282,7 @@ final class PartitionRecovery {
         }
         // An owner that lost its data after the exchange must be compared again.
         List<Compared> all = done.computeIfAbsent(partition, ignored -> new ArrayList<>());
-        all.stream().filter(Compared::isLost).forEach(lost -> others(partition).add(lost.peer()));
+        all.stream().filter(Compared::isLost).forEach(lost -> await(partition, lost.peer()));
         all.removeIf(Compared::isLost);
         if (others(partition).isEmpty()) {
             open.remove(partition);
@@ -286,9 +297,7 @@ final class PartitionRecovery {
     }
 
     private void updateWaitingFor() {
-        SortedSet<String> ids = new TreeSet<>();
-        open.values().forEach(peers -> peers.forEach(peer -> ids.add(peer.id())));
-        waitingFor = List.copyOf(ids);
+        waitingFor = List.copyOf(openByOwner.keySet());
     }
 
     private void endRound() {

@@ -1,0 +1,46 @@
+package io.dynamo.core.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.core.antientropy.Timetable.Pair;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TimetableTest {
+
+    private final Timetable timetable = new Timetable();
+
+    @Test
+    void due_amongManyThatAreDue_looksAtTheEarliestOnly() {
+        for (int partition = 0; partition < 1_000; partition++) {
+            timetable.put(new Pair(partition, "b"), 1_000 - partition);
+        }
+        List<Pair> asked = new ArrayList<>();
+
+        assertThat(timetable.due(1_000, asked::add, 1)).isEqualTo(new Pair(999, "b"));
+        assertThat(asked).hasSize(1);
+    }
+
+    @Test
+    void due_postponesAPairThatCannotCompare() {
+        timetable.put(new Pair(0, "down"), 1);
+        timetable.put(new Pair(0, "up"), 2);
+
+        assertThat(timetable.due(5, pair -> pair.peer().equals("up"), 10)).isEqualTo(new Pair(0, "up"));
+        timetable.remove(new Pair(0, "up"));
+        assertThat(timetable.due(14, pair -> true, 10)).isNull();
+        assertThat(timetable.due(15, pair -> true, 10)).isEqualTo(new Pair(0, "down"));
+    }
+
+    @Test
+    void put_replacesTheTimeOfThatPair_alsoWhenTheClockWrapsAround() {
+        timetable.put(new Pair(0, "b"), Long.MAX_VALUE - 1);
+        timetable.put(new Pair(1, "b"), Long.MAX_VALUE - 1);
+        timetable.put(new Pair(0, "b"), Long.MIN_VALUE + 1);
+
+        assertThat(timetable.due(Long.MAX_VALUE, pair -> true, 1)).isEqualTo(new Pair(1, "b"));
+        timetable.remove(new Pair(1, "b"));
+        assertThat(timetable.firstNanos()).isEqualTo(Long.MIN_VALUE + 1);
+    }
+}
