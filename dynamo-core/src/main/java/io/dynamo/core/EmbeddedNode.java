@@ -272,6 +272,10 @@ public final class EmbeddedNode implements DynamoNode {
         return core.runtime();
     }
 
+    NodeCore core() {
+        return core;
+    }
+
     @Override
     public void close() {
         long limit = core.context()

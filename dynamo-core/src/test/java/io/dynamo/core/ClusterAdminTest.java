@@ -13,6 +13,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.core.ring.ClusterState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -71,6 +72,32 @@ class ClusterAdminTest {
                     .failsWithin(Duration.ofSeconds(5))
                     .withThrowableOfType(ExecutionException.class)
                     .withMessageContaining("node a is closed; the change may go on");
+        }
+    }
+
+    /** Choosing the next owners of a large ring takes seconds. */
+    @Test
+    void node_thatComputesTheNextState_linksAndServesMeanwhile() {
+        try (LocalCluster cluster = DynamoNode.local(2)) {
+            EmbeddedNode a = (EmbeddedNode) cluster.node("a");
+            CompletableFuture<Void> computing = new CompletableFuture<>();
+            CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+            CompletableFuture<ClusterState> change = CompletableFuture.supplyAsync(
+                            () -> a.core().membership().change(state -> {
+                                computing.complete(null);
+                                mayEnd.join();
+                                return state.leave("b");
+                            }))
+                    .thenCompose(chosen -> chosen);
+            try {
+                computing.join();
+                cluster.kill("b");
+                store(cluster.restart("b")).put("key", "value", Context.none());
+                assertThat(store(a).get("key").siblings()).containsExactly("value");
+            } finally {
+                mayEnd.complete(null);
+            }
+            assertThat(change).succeedsWithin(Duration.ofSeconds(30));
         }
     }
 

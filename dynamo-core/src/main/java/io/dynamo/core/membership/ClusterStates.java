@@ -15,12 +15,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,20 +25,18 @@ import org.slf4j.LoggerFactory;
  * Brings each new cluster state into use on this node, and leads changes of members to their end. See
  * {@link ClusterState} for the phases.
  *
- * <p>Confined to the control lane, except {@link #present} and {@link #change}.
+ * <p>Confined to the control lane, except {@link #present} and {@link #proposer}.
  */
 final class ClusterStates {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
-    private static final long CHANGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final MembershipContext context;
     private final Links all;
     private final Map<String, PeerLink> links;
     private final Agreement agreement;
     private final Consumer<String> admit;
-    private final RandomGenerator random;
+    private final Proposer proposer;
     private final boolean wasRemoved;
     private volatile ClusterState present;
     private ClusterState latest;
@@ -62,7 +56,7 @@ final class ClusterStates {
         this.links = all.byId();
         this.agreement = new Agreement(context, links);
         this.admit = admit;
-        this.random = context.runtime().random("members");
+        this.proposer = new Proposer(context, this);
         this.wasRemoved = StoredClusterState.isRemoved(context.engine());
         this.present = withStores(stored);
         this.latest = present;
@@ -118,6 +112,15 @@ final class ClusterStates {
 
     Agreement agreement() {
         return agreement;
+    }
+
+    Proposer proposer() {
+        return proposer;
+    }
+
+    /** Returns whether a state is the latest one that this node knows, and it has not proposed a successor. */
+    boolean mayPropose(ClusterState state) {
+        return state == latest && !agreement.isRunning();
     }
 
     /** Starts to lead changes; {@code catchingUp} tells whether this node has data to recover or to hand off. */
@@ -353,7 +356,7 @@ final class ClusterStates {
     /** Proposes new addresses, and the next phase when all members have done their part; one member does it for all. */
     private void lead() {
         ClusterState state = present;
-        if (isBusy || latest != state || agreement.isRunning() || !isLeader(state)) {
+        if (isBusy || !mayPropose(state) || !isLeader(state)) {
             return;
         }
         for (Member member : state.members()) {
@@ -380,7 +383,21 @@ final class ClusterStates {
                 return;
             }
         }
-        propose(state, state.advance());
+        advance(state);
+    }
+
+    /** May have to choose other owners, if one has died. Without a majority, the next round tries again. */
+    private void advance(ClusterState state) {
+        var unused = proposer.changeAtOnce(now -> now == state ? now.advance() : now)
+                .whenComplete((next, failure) -> {
+                    if (failure != null && !(failure instanceof IllegalStateException)) {
+                        LOG.error(
+                                "node {}: cannot go on from {}",
+                                context.settings().nodeId(),
+                                state,
+                                failure);
+                    }
+                });
     }
 
     private boolean isLeader(ClusterState state) {
@@ -401,86 +418,12 @@ final class ClusterStates {
      * Tells a chosen state to all members at once. Those that miss it learn it by gossip. If this node is no member of it, it
      * stops only when another one says so: the others may have missed it, and wait for this node.
      */
-    private void chosen(@Nullable ClusterState state) {
+    void chosen(@Nullable ClusterState state) {
         if (state != null) {
             if (state.present().contains(context.settings().nodeId())) {
                 follow(state, "");
             }
             links.values().stream().filter(link -> !link.isSelf()).forEach(link -> tell(link, state));
         }
-    }
-
-    /**
-     * Changes the members.
-     *
-     * @param how computes the successor of a state; may throw an {@link IllegalArgumentException}
-     * @return the successor, once a majority has chosen it; fails if there is none within 20 s
-     */
-    CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
-        return change(how, CHANGE_LIMIT_NANOS);
-    }
-
-    /** Does the same once, for nodes that repeat their request: one that has died is not proposed again. */
-    CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
-        return change(how, 0);
-    }
-
-    private CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how, long limitNanos) {
-        CompletableFuture<ClusterState> result = new CompletableFuture<>();
-        long deadlineNanos = context.runtime().nanoTime() + limitNanos;
-        context.callbacks().control().accept(() -> attempt(how, deadlineNanos, result));
-        return result;
-    }
-
-    private void attempt(UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {
-        ClusterState before = present;
-        if (before.voters().indexOf(context.settings().nodeId()) < 0) {
-            result.completeExceptionally(new IllegalStateException(
-                    "node " + context.settings().nodeId() + " owns no partitions yet: ask one of " + before.voters()));
-            return;
-        }
-        if (latest != before || agreement.isRunning()) {
-            again(how, deadlineNanos, result);
-            return;
-        }
-        ClusterState successor;
-        try {
-            successor = how.apply(before);
-        } catch (IllegalArgumentException e) {
-            result.completeExceptionally(e);
-            return;
-        } catch (IllegalStateException e) {
-            again(how, deadlineNanos, result);
-            return;
-        }
-        if (successor == before) {
-            result.complete(before);
-            return;
-        }
-        byte[] wanted = ClusterStateCodec.encode(successor);
-        agreement.propose(before, successor, chosen -> {
-            chosen(chosen);
-            if (chosen != null && Arrays.equals(ClusterStateCodec.encode(chosen), wanted)) {
-                result.complete(chosen);
-            } else {
-                again(how, deadlineNanos, result);
-            }
-        });
-    }
-
-    private void again(UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {
-        if (context.runtime().nanoTime() >= deadlineNanos) {
-            result.completeExceptionally(
-                    new IllegalStateException("no majority of " + present.voters() + " has agreed within "
-                            + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
-                            + " s, or another change is running; if the vote had begun,"
-                            + " the change may still take effect when a majority is back: see members()"));
-            return;
-        }
-        // Two nodes that propose at the same time must not do so again and again.
-        context.runtime()
-                .schedule(
-                        AGAIN_NANOS + random.nextLong(AGAIN_NANOS),
-                        () -> context.callbacks().control().accept(() -> attempt(how, deadlineNanos, result)));
     }
 }

@@ -77,7 +77,8 @@ final class JoinRequestHandler {
             Member member = new Member(
                     from, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());
             refuseIfFailed(
-                    request.address(), states.changeAtOnce(state -> isIn(state, from) ? state : state.join(member)));
+                    request.address(),
+                    states.proposer().changeAtOnce(state -> isIn(state, from) ? state : state.join(member)));
         }
     }
 
@@ -99,7 +100,7 @@ final class JoinRequestHandler {
     private void moved(String member, Address address) {
         PeerLink link = links.get(member);
         if (link == null || !link.isLinked()) {
-            refuseIfFailed(address, states.changeAtOnce(state -> state.moved(member, address)));
+            refuseIfFailed(address, states.proposer().changeAtOnce(state -> state.moved(member, address)));
         } else if (link.isSelf()) {
             refuse(address, taken(member));
         } else {

@@ -140,7 +140,7 @@ public final class Membership implements PeerLink.Sender {
      * @return the next state, once a majority has chosen it
      */
     public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
-        return states.change(how);
+        return states.proposer().change(how);
     }
 
     private void decideAlone() {
