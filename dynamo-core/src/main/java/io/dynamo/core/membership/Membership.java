@@ -173,7 +173,12 @@ public final class Membership implements PeerLink.Sender {
         }
         for (PeerLink link : links.values()) {
             if (!link.isSelf() && link.isLinked() && now - link.heardNanos() > SILENCE_NANOS) {
-                refuse(link, "no answer for " + TimeUnit.NANOSECONDS.toMillis(now - link.heardNanos()) + " ms");
+                String reason = "no answer for " + TimeUnit.NANOSECONDS.toMillis(now - link.heardNanos()) + " ms";
+                if (link.isRemoved()) {
+                    link.refused(reason);
+                } else {
+                    refuse(link, reason);
+                }
             }
             if (!link.isSelf() && !link.isRemoved() && (sendsToAll || !link.isLinked() || link.isCatchingUp())) {
                 link.sendUnlinked(heartbeats.next(link, link.isLinked()));

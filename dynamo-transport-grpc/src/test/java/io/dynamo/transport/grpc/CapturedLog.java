@@ -7,14 +7,19 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Captures the transport's log lines while it is open. */
+/** Captures log lines while it is open; those of the transport, unless another package is named. */
 final class CapturedLog extends Handler implements AutoCloseable {
 
-    private final Logger logger = Logger.getLogger("io.dynamo.transport.grpc");
+    private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     CapturedLog() {
+        this("io.dynamo.transport.grpc");
+    }
+
+    CapturedLog(String name) {
+        logger = Logger.getLogger(name);
         logger.addHandler(this);
     }
 
