@@ -27,6 +27,19 @@ class MembersApiTest {
         }
     }
 
+    @Test
+    void plan_countsTheCopiesOfTheShownStoreOnly() {
+        DynamoConfig config = DynamoConfig.empty().with("stores.data.n", 1).with("stores.other.n", 5);
+        try (DashboardServer server = DashboardServer.start(InProcessCluster.open(5, "memory", config), 0)) {
+            Answer plan = new ApiClient(server.port()).get("/api/nodes/plan");
+
+            assertThat(plan.at("/copies").asLong())
+                    .isPositive()
+                    .isEqualTo(
+                            plan.texts("/owners").stream().filter("F"::equals).count());
+        }
+    }
+
     /** Leaves the nodes A, D, E and F. */
     static void growsAndShrinks(ApiClient api) {
         for (int i = 0; i < KEYS; i++) {
