@@ -223,6 +223,12 @@ final class PartitionRecovery {
         openByOwner.merge(peer.id(), 1, Integer::sum);
     }
 
+    private void stopAwaiting(int partition, Peer peer) {
+        if (others(partition).remove(peer)) {
+            openByOwner.computeIfPresent(peer.id(), (id, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
     private void compared(int partition, Compared with, ExchangeResult result) {
         if (!result.hasAll() || with.isLost() || with.restart() != restarts) {
             return;
@@ -230,9 +236,7 @@ final class PartitionRecovery {
         if (needsConfirmation(partition, result) && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
             awaitConfirmation(partition, with.peer(), result);
         } else {
-            if (others(partition).remove(with.peer())) {
-                openByOwner.computeIfPresent(with.peer().id(), (id, count) -> count == 1 ? null : count - 1);
-            }
+            stopAwaiting(partition, with.peer());
             done.computeIfAbsent(partition, ignored -> new ArrayList<>()).add(with);
             if (!result.isPeerRecovering()) {
                 kept.add(partition);

@@ -250,8 +250,8 @@ final class PlantedBugs {
             PlantedBug.named("who has lost its data catches up with one owner only")
                     .in(
                             "antientropy/PartitionRecovery",
-                            "others(partition).remove(with.peer());",
-                            "open.computeIfPresent(partition, (any, left) -> new ArrayList<>());")
+                            "stopAwaiting(partition, with.peer());",
+                            "List.copyOf(others(partition)).forEach(any -> stopAwaiting(partition, any));")
                     .breaks("I1", "I6")
                     .foundBy("returns", 5),
             PlantedBug.named("a comparison is one whatever came of it")

@@ -32,14 +32,16 @@ public final class JoinTime {
     /**
      * Prints a CSV line for each of three joins.
      *
-     * @param args the number of keys (200000), and the bytes of a value (1024)
+     * @param args the number of keys (200000), the bytes of a value (1024), and the number of partitions (256)
      * @throws Exception if a directory cannot be created
      */
     public static void main(String[] args) throws Exception {
         int keys = args.length > 0 ? Integer.parseInt(args[0]) : 200_000;
         int bytes = args.length > 1 ? Integer.parseInt(args[1]) : 1_024;
+        int partitions = args.length > 2 ? Integer.parseInt(args[2]) : 256;
         Path directory = Files.createTempDirectory("join");
         DynamoConfig config = DynamoConfig.empty()
+                .with("cluster.partitions", partitions)
                 .with("storage.engine", "rocksdb")
                 .with("storage.rocksdb.path", directory.toString())
                 .with("transport.type", "grpc");
