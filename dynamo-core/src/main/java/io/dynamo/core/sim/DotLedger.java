@@ -43,6 +43,7 @@ final class DotLedger {
     private final Map<String, List<CausalContext>> handedOff = new TreeMap<>();
     private final Map<String, List<Version>> expiring = new TreeMap<>();
     private final Map<String, List<Version>> byValue = new TreeMap<>();
+    private final Map<String, List<Version>> byKey = new TreeMap<>();
     private final Map<Dot, Long> firstSeenMillis = new TreeMap<>();
     private final CoordinationChecker coordinationChecker;
     private final LongSupplier latestWallMillis;
@@ -140,6 +141,7 @@ final class DotLedger {
             }
         }
         dots.add(version.dot());
+        byKey.computeIfAbsent(key, ignored -> new ArrayList<>()).add(version);
         if (version.expiresAtMillis() != 0) {
             expiring.computeIfAbsent(TestValues.keyIn(version.value()), ignored -> new ArrayList<>(1))
                     .add(version);
@@ -215,6 +217,12 @@ final class DotLedger {
     /** Returns the versions of a key that have an expiry time. */
     List<Version> expiring(String key) {
         return expiring.getOrDefault(key, List.of());
+    }
+
+    /** Returns the versions of a key that were first seen after one of them. */
+    List<Version> after(String key, Version version) {
+        List<Version> all = byKey.getOrDefault(key, List.of());
+        return all.subList(all.indexOf(version) + 1, all.size());
     }
 
     /** Returns the versions of a write. */

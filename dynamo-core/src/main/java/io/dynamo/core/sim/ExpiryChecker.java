@@ -96,10 +96,31 @@ final class ExpiryChecker {
                 violated.accept("I5 " + key + ": value #" + number + " had expired by " + read.node()
                         + "'s clock before it was read there");
             }
-            if (isOneWinner && !isTwice && context.contains(version.dot())) {
+            if (isOneWinner && !isTwice && context.contains(version.dot()) && !mayBeReplaced(key, version, context)) {
                 judgeWinner(key, values, version);
             }
         }
+    }
+
+    /**
+     * Returns whether the reader knows a later write for which a version came from the future, or one that had won over
+     * it. That write replaces it.
+     */
+    private boolean mayBeReplaced(String key, Version known, CausalContext context) {
+        Version winner = known;
+        for (Version later : ledger.after(key, known)) {
+            if (context.contains(later.dot())) {
+                if (isFarAhead(winner, later)) {
+                    return true;
+                }
+                winner = later.winsOver(winner) ? later : winner;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isFarAhead(Version version, Version other) {
+        return HybridClock.millis(version.timestamp()) - HybridClock.millis(other.timestamp()) > SKEW_MILLIS;
     }
 
     private void judgeWinner(String key, List<Integer> values, Version known) {
@@ -107,7 +128,7 @@ final class ExpiryChecker {
             for (Version shown : ledger.versionsOf(key, value)) {
                 if (value != number(known)
                         && known.winsOver(shown)
-                        && HybridClock.millis(known.timestamp()) - HybridClock.millis(shown.timestamp()) <= SKEW_MILLIS
+                        && !isFarAhead(known, shown)
                         && ledger.versionsOf(key, value).size() == 1) {
                     violated.accept("I12 " + key + ": value #" + value + " was read although #" + number(known)
                             + " is known, which wins although it expires");

@@ -2,6 +2,7 @@ package io.dynamo.core.sim;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Health;
 import io.dynamo.api.MemberStatus;
 import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.Outcome;
@@ -13,7 +14,6 @@ import io.dynamo.core.check.HistoryChecker;
 import io.dynamo.core.check.ReadEvent;
 import io.dynamo.core.check.WriteEvent;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -159,18 +159,22 @@ final class InvariantChecker {
     }
 
     /**
-     * Returns the number of nodes that a node can reach, including itself. Each of them may store any key, as a
-     * fallback.
+     * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
+     * store any key, as a fallback.
      */
     int reachable(String node) {
         NodeCore core = cluster.core(node);
-        if (core != null && cluster.members().hasBegun()) {
+        if (core == null) {
+            return 0;
+        }
+        Health health = core.health();
+        if (cluster.members().hasBegun()) {
             // A node that joins takes no hints.
             return (int) Arrays.stream(core.routing().preferenceList(0))
-                    .filter(Peer::isLinked)
+                    .filter(peer -> peer.isLinked() && (health.live() || !peer.isSelf()))
                     .count();
         }
-        return core == null ? 0 : cluster.ids().size() - core.health().missing().size();
+        return cluster.ids().size() - health.missing().size() - (health.live() ? 0 : 1);
     }
 
     /** WRITEABLE: a node that is linked to W nodes must not refuse a write, even if these nodes are fallbacks. */
