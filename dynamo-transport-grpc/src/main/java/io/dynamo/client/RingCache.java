@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Caches the ring for a client (Dynamo §6.4). It is fetched from a random node at intervals, and at once when a
- * response shows that it has changed.
+ * response shows that it has changed, or no node can be reached.
  */
 final class RingCache {
 
@@ -277,6 +277,10 @@ final class RingCache {
         List<Address> down = new ArrayList<>(0);
         for (Address node : nodes) {
             (channels.isDown(node) ? down : up).add(node);
+        }
+        if (up.isEmpty() && System.nanoTime() - askedNanos > PAUSE_NANOS) {
+            // They may all have been replaced, and a seed knows by whom.
+            refresh();
         }
         up.addAll(down);
         return up;

@@ -403,6 +403,28 @@ class GrowingIT {
         }
     }
 
+    @Test
+    void client_whoseKnownNodesAreAllGone_asksItsSeedsAtOnce() {
+        String port = "" + FreePorts.inARow(1);
+        try (Clusters one = Clusters.open(1);
+                DynamoClient client = DynamoClient.connect(DynamoConfig.empty()
+                        .with("client.seeds", one.seed("a") + ",127.0.0.1:" + port)
+                        .with("client.refresh", "1h"))) {
+            Store<String> notes = client.store("notes", Codec.utf8(), Reconciler.siblings());
+            notes.put("todo", "milk", Context.none());
+            try (DynamoNode b = join("b", one.seed("a"), "transport.grpc.port", port)) {
+                awaitMembers(b, "a", "b");
+                b.admin().change(MemberChange.leave("a")).toCompletableFuture().join();
+                one.cluster().kill("a");
+
+                Awaitility.await()
+                        .atMost(SETTLED)
+                        .ignoreExceptionsInstanceOf(DynamoException.class)
+                        .until(() -> notes.get("todo").siblings().equals(List.of("milk")));
+            }
+        }
+    }
+
     private static String run(Clusters cluster, String... command) {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(written, true, StandardCharsets.UTF_8);
