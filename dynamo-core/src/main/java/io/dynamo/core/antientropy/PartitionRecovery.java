@@ -38,6 +38,8 @@ final class PartitionRecovery {
     /** After so many exchanges without a confirmation, a tree of either owner may stem from damaged digests. */
     private static final int ATTEMPTS_BEFORE_REBUILD = 3;
 
+    private static final int ATTEMPTS_BEFORE_WARNING = 3;
+
     private final AntiEntropy antiEntropy;
     private final ExchangeScheduler scheduler;
     private final RecoveryState recovery;
@@ -70,12 +72,14 @@ final class PartitionRecovery {
         }
     }
 
-    /** The complete exchanges with one owner that have not confirmed a partition. */
+    /** The exchanges with one owner that have not confirmed a partition. */
     private static final class Unconfirmed {
         @Nullable
         ExchangeResult last;
 
         int count;
+        // Incomplete exchanges that have repaired nothing.
+        int inVain;
 
         /** Returns whether both owners should build their trees anew, and then counts from zero. */
         boolean takeRebuild() {
@@ -230,10 +234,13 @@ final class PartitionRecovery {
     }
 
     private void compared(int partition, Compared with, ExchangeResult result) {
-        if (!result.hasAll() || with.isLost() || with.restart() != restarts) {
+        if (with.isLost() || with.restart() != restarts) {
             return;
         }
-        if (needsConfirmation(partition, result) && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
+        if (!result.hasAll()) {
+            warnIfStuck(partition, with.peer(), result);
+        } else if (needsConfirmation(partition, result)
+                && !result.isConfirmed(unconfirmed(partition, with.peer()).last)) {
             awaitConfirmation(partition, with.peer(), result);
         } else {
             stopAwaiting(partition, with.peer());
@@ -243,6 +250,22 @@ final class PartitionRecovery {
             }
             endIfCompared(partition);
             updateWaitingFor();
+        }
+    }
+
+    private void warnIfStuck(int partition, Peer peer, ExchangeResult result) {
+        boolean isInVain = result.state() == ExchangeResult.State.PARTIAL && result.repaired() == 0;
+        if (isInVain
+                && routing().movingList(partition) != null
+                && ++unconfirmed(partition, peer).inVain == ATTEMPTS_BEFORE_WARNING
+                && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "node {}: the change waits, as some records of partition {} cannot be exchanged with {}; if"
+                            + " dynamo.chunks.dropped rises, raise limits.chunk-bytes, else see the logs of both",
+                    antiEntropy.context.shared().self().id(),
+                    partition,
+                    peer.id());
         }
     }
 

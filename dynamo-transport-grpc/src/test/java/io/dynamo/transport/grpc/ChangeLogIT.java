@@ -1,0 +1,62 @@
+package io.dynamo.transport.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Reconciler;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The log warns of what holds up a change of members, and of nothing else. */
+class ChangeLogIT {
+
+    @Test
+    void record_thatIsTooLongToBeCopied_isAWarning() {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("transport.type", "grpc")
+                .with("transport.grpc.max-frame", "64KiB")
+                .with("cluster.partitions", 4)
+                .with("quorum.w", 1)
+                .with("limits.value", "64KiB")
+                .with("limits.record", "80KiB")
+                .with("limits.chunk-bytes", "100KiB");
+        try (LocalCluster cluster = DynamoNode.local(2, config);
+                CapturedLog log = new CapturedLog("io.dynamo.core.antientropy")) {
+            cluster.kill("b");
+            putLongValue(cluster.node("a"));
+            cluster.kill("a");
+            putLongValue(cluster.restart("b"));
+            cluster.restart("a");
+
+            cluster.add();
+
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(log.warnings())
+                            .anyMatch(line -> line.contains("the change waits") && line.contains("chunks.dropped")));
+        }
+    }
+
+    private static void putLongValue(DynamoNode node) {
+        node.store("notes", Codec.bytes(), Reconciler.siblings()).put("long", new byte[60_000], Context.none());
+    }
+
+    @Test
+    void silence_ofAMemberThatHasLeft_isNoWarning() {
+        try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("transport.type", "grpc"));
+                CapturedLog log = new CapturedLog("io.dynamo.core.membership")) {
+            cluster.remove("c");
+            cluster.kill("b");
+
+            // It fell silent later than c.
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() ->
+                            assertThat(log.warnings()).anyMatch(line -> line.contains("no link to b: no answer")));
+            assertThat(log.warnings()).noneMatch(line -> line.contains("no link to c: no answer"));
+        }
+    }
+}
