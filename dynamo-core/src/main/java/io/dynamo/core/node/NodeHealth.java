@@ -69,7 +69,8 @@ final class NodeHealth {
 
     /**
      * Returns whether this node has data to recover or to hand off. While members change, it must also have a link to each
-     * of them, or its reads would miss new owners; and one that leaves has to hand off every hint.
+     * of them, or its reads would miss new owners; and one that leaves has to hand off every hint. It waits for that only
+     * once reads have moved: until then it is a fallback, and gets new hints while clients write to a removed owner.
      */
     boolean isCatchingUp() {
         ClusterState state = membership.state();
@@ -77,7 +78,9 @@ final class NodeHealth {
             return lanes.isCatchingUp();
         }
         ClusterState.Member self = state.member(settings.nodeId());
-        boolean isLeaving = self != null && self.standing() == ClusterState.Standing.LEAVING;
+        boolean isLeaving = self != null
+                && self.standing() == ClusterState.Standing.LEAVING
+                && state.phase() == ClusterState.Phase.SWITCHING;
         return membership.peers().stream().anyMatch(peer -> !peer.isLinked()) || isLeaving && hints.mayHaveAny();
     }
 

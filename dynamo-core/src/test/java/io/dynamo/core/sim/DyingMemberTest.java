@@ -46,6 +46,26 @@ class DyingMemberTest extends GrowingCluster {
         });
     }
 
+    /** The leaving one is a fallback of the dead one, and gets hints for it as long as clients write. */
+    @Test
+    void memberLeaves_whileADeadOneIsRemoved() {
+        start(5, 3);
+        repeat("leave and remove", () -> {
+            String dead = last();
+            String leaving = anyOther(dead);
+            cluster.wipe(dead);
+            cluster.run(Duration.ofSeconds(5));
+            change(leaving, state -> state.leave(leaving));
+            change(leaving, state -> state.remove(dead));
+            awaitSettled();
+            assertThat(cluster.members().latest().present()).hasSize(3).doesNotContain(dead, leaving);
+            cluster.join();
+            awaitSettled();
+            cluster.join();
+            awaitSettled();
+        });
+    }
+
     @Test
     void nodeThatDiesBeforeAMajorityLetsItIn_isNotAddedLater() {
         open(4, 3);
