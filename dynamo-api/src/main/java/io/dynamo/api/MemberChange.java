@@ -96,7 +96,8 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
 
     /**
      * Creates the change in which a new node takes the place of a member. The change begins at once, and waits for the
-     * new node: start it with {@code cluster.seeds}. If the member is dead, {@link #remove} it as well.
+     * new node: start it with {@code cluster.seeds}. If the member is dead, {@link #remove} it as well. If the other members
+     * are fewer than the W of some store, the change begins only when the new node has started, so that writes go on.
      *
      * @param node the id of the member
      * @param successor the id of the new node

@@ -12,6 +12,7 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.RingMember;
 import io.dynamo.core.wire.SizeResponse;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Changes the cluster through one node. Thread: any. */
@@ -81,18 +83,40 @@ final class EmbeddedAdmin implements ClusterAdmin {
             return unlessClosed(CompletableFuture.runAsync(
                             () -> check(join), core.runtime().callbacks())
                     .thenCompose(possible -> {
-                        awaitStart(join, core.runtime().nanoTime() + START_NANOS, ended);
+                        awaitStart(join.node(), ended, state -> awaitEnd(join, state.number(), ended));
                         return ended;
                     }));
         }
-        var unused = core.membership().change(state -> successor(state, change)).whenComplete((state, failure) -> {
+        if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
+            // The successor inherits the partitions of a member that leaves while it joins.
+            awaitStart(replace.successor(), ended, state -> commit(MemberChange.leave(replace.node()), replace, ended));
+        } else {
+            commit(change, change, ended);
+        }
+        return unlessClosed(ended);
+    }
+
+    /** Commits a step, and waits for the end of the change that it belongs to. */
+    private void commit(ClusterChange step, ClusterChange change, CompletableFuture<Membership> ended) {
+        var unused = core.membership().change(state -> successor(state, step)).whenComplete((state, failure) -> {
             if (failure == null) {
                 awaitEnd(change, state.number(), ended);
             } else {
                 ended.completeExceptionally(failure);
             }
         });
-        return unlessClosed(ended);
+    }
+
+    /** Returns whether a change replaces a member, and the others are too few for W until its successor runs. */
+    private boolean needsSuccessorFirst(MemberChange change) {
+        ClusterState state = core.membership().state();
+        List<String> next =
+                state.latest().members().stream().map(RingMember::id).toList();
+        return change.kind() == MemberChange.Kind.REPLACE
+                && next.contains(change.node())
+                && !state.present().contains(change.successor())
+                && next.size() < state.latest().partitions()
+                && new Quorums(settings(), state.latest()).all().stream().anyMatch(quorum -> quorum.w() >= next.size());
     }
 
     private CompletionStage<Membership> unlessClosed(CompletableFuture<Membership> answer) {
@@ -113,18 +137,23 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
-    private void awaitStart(MemberChange join, long endNanos, CompletableFuture<Membership> ended) {
+    private void awaitStart(String id, CompletableFuture<Membership> ended, Consumer<ClusterState> started) {
+        awaitStart(id, core.runtime().nanoTime() + START_NANOS, ended, started);
+    }
+
+    private void awaitStart(
+            String id, long endNanos, CompletableFuture<Membership> ended, Consumer<ClusterState> started) {
         ClusterState state = core.membership().state();
-        ClusterState.Member member = state.member(join.node());
+        ClusterState.Member member = state.member(id);
         if (core.health().problem().startsWith(ClusterState.REMOVED)) {
             ended.completeExceptionally(unfinished("was removed"));
         } else if (member != null && member.standing() == Standing.JOINED) {
-            awaitEnd(join, state.number(), ended);
+            started.accept(state);
         } else if (core.runtime().nanoTime() - endNanos > 0) {
             ended.completeExceptionally(new CancellationException(
-                    "node " + join.node() + " has not joined within ten minutes: open it with cluster.seeds"));
+                    "node " + id + " has not joined within ten minutes: open it with cluster.seeds"));
         } else {
-            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(join, endNanos, ended));
+            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(id, endNanos, ended, started));
         }
     }
 

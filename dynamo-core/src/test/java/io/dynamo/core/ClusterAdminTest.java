@@ -17,7 +17,10 @@ import io.dynamo.core.ring.ClusterState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster grows and shrinks through the public API, on real threads. */
 class ClusterAdminTest {
@@ -98,6 +101,33 @@ class ClusterAdminTest {
                 mayEnd.complete(null);
             }
             assertThat(change).succeedsWithin(Duration.ofSeconds(30));
+        }
+    }
+
+    /** Too few members stay for W, and no fallback can stand in for the successor. */
+    @ParameterizedTest
+    @CsvSource({"1, b", "2, c"})
+    void smallCluster_takesWrites_whileASuccessorHasNotStarted(int nodes, String successor) {
+        try (LocalCluster cluster = DynamoNode.local(nodes)) {
+            DynamoNode a = cluster.node("a");
+            CompletableFuture<Membership> replaced =
+                    a.admin().change(MemberChange.replace("a", successor)).toCompletableFuture();
+            AtomicInteger keys = new AtomicInteger();
+            org.awaitility.Awaitility.await()
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> {
+                        store(a).put("key" + keys.get(), "value" + keys.get(), Context.none());
+                        return keys.incrementAndGet() == KEYS;
+                    });
+
+            DynamoNode added = cluster.add();
+
+            assertThat(replaced.join().members())
+                    .extracting(member -> member.id())
+                    .hasSize(nodes)
+                    .contains(successor)
+                    .doesNotContain("a");
+            assertAllAreThere(added);
         }
     }
 
