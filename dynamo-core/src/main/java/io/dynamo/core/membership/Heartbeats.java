@@ -59,6 +59,8 @@ final class Heartbeats {
      * @param isLinked whether the two are linked: then the receiver has the settings and the purge progress
      */
     Handshake next(PeerLink to, boolean isLinked) {
+        // Read first: what this node had done in an earlier state must not count for this one.
+        long stateNumber = states.number();
         return new Handshake(
                 context.settings().cluster().name(),
                 Handshake.PROTOCOL,
@@ -69,11 +71,11 @@ final class Heartbeats {
                 staleDiskDetector.state(isLinked),
                 background.get(),
                 !to.isLinked() || isCatchingUp.getAsBoolean(),
-                states.number(),
+                stateNumber,
                 context.callbacks()
                         .recovery()
                         .count(context.settings().cluster().partitions()),
-                states.number() == 0 ? null : states.ownAddress());
+                stateNumber == 0 ? null : states.ownAddress());
     }
 
     /** Tells the others at once that all links are there: a new cluster is ready without waiting for a heartbeat. */
