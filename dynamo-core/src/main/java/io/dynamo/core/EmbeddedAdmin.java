@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Changes the cluster through one node. Thread: any. */
 final class EmbeddedAdmin implements ClusterAdmin {
@@ -83,22 +85,35 @@ final class EmbeddedAdmin implements ClusterAdmin {
             return unlessClosed(CompletableFuture.runAsync(
                             () -> check(join), core.runtime().callbacks())
                     .thenCompose(possible -> {
-                        awaitStart(join.node(), ended, state -> awaitEnd(join, state.number(), ended));
+                        awaitStart(join.node(), any -> true, ended, state -> awaitEnd(join, state.number(), ended));
                         return ended;
                     }));
         }
         if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
-            // The successor inherits the partitions of a member that leaves while it joins.
-            awaitStart(replace.successor(), ended, state -> commit(MemberChange.leave(replace.node()), replace, ended));
+            joinThenLeave(replace, ended);
         } else {
-            commit(change, change, ended);
+            commit(state -> successor(state, change), change, ended);
         }
         return unlessClosed(ended);
     }
 
-    /** Commits a step, and waits for the end of the change that it belongs to. */
-    private void commit(ClusterChange step, ClusterChange change, CompletableFuture<Membership> ended) {
-        var unused = core.membership().change(state -> successor(state, step)).whenComplete((state, failure) -> {
+    /**
+     * Replaces a member in two steps: a node inherits the partitions of one that leaves while it joins. No state tells of the
+     * wait for it, so any other change ends the wait, unless that takes the member out.
+     */
+    private void joinThenLeave(MemberChange replace, CompletableFuture<Membership> ended) {
+        long asked = core.membership().state().number();
+        UnaryOperator<ClusterState> leave =
+                state -> isJoined(replace.successor(), state) ? state.leave(replace.node()) : state;
+        awaitStart(
+                replace.successor(),
+                state -> state.number() == asked || !isJoined(replace.node(), state),
+                ended,
+                state -> commit(leave, replace, ended));
+    }
+
+    private void commit(UnaryOperator<ClusterState> how, ClusterChange change, CompletableFuture<Membership> ended) {
+        var unused = core.membership().change(how).whenComplete((state, failure) -> {
             if (failure == null) {
                 awaitEnd(change, state.number(), ended);
             } else {
@@ -137,29 +152,47 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
-    private void awaitStart(String id, CompletableFuture<Membership> ended, Consumer<ClusterState> started) {
-        awaitStart(id, core.runtime().nanoTime() + START_NANOS, ended, started);
+    private void awaitStart(
+            String id,
+            Predicate<ClusterState> isWanted,
+            CompletableFuture<Membership> ended,
+            Consumer<ClusterState> started) {
+        awaitStart(id, core.runtime().nanoTime() + START_NANOS, isWanted, ended, started);
     }
 
     private void awaitStart(
-            String id, long endNanos, CompletableFuture<Membership> ended, Consumer<ClusterState> started) {
+            String id,
+            long endNanos,
+            Predicate<ClusterState> isWanted,
+            CompletableFuture<Membership> ended,
+            Consumer<ClusterState> started) {
         ClusterState state = core.membership().state();
-        ClusterState.Member member = state.member(id);
         if (core.health().problem().startsWith(ClusterState.REMOVED)) {
             ended.completeExceptionally(unfinished("was removed"));
-        } else if (member != null && member.standing() == Standing.JOINED) {
+        } else if (isJoined(id, state)) {
             started.accept(state);
+        } else if (!isWanted.test(state)) {
+            ended.completeExceptionally(overtaken());
         } else if (core.runtime().nanoTime() - endNanos > 0) {
             ended.completeExceptionally(new CancellationException(
                     "node " + id + " has not joined within ten minutes: open it with cluster.seeds"));
         } else {
-            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(id, endNanos, ended, started));
+            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(id, endNanos, isWanted, ended, started));
         }
     }
 
     /** Ends the waiting for changes. */
     void close() {
         closed.completeExceptionally(unfinished("is closed"));
+    }
+
+    private static CancellationException overtaken() {
+        return new CancellationException("the change was aborted, or overtaken by another one: see members()");
+    }
+
+    private static boolean isJoined(String id, ClusterState state) {
+        ClusterState.Member member = state.member(id);
+        return member != null && member.standing() == Standing.JOINED;
     }
 
     private IllegalStateException unfinished(String why) {
@@ -215,8 +248,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
             if (hasTakenEffect(change, now)) {
                 ended.complete(now);
             } else {
-                ended.completeExceptionally(new CancellationException(
-                        "the change was aborted, or overtaken by another one: see members()"));
+                ended.completeExceptionally(overtaken());
             }
         } else {
             core.runtime().schedule(LOOK_NANOS, () -> awaitEnd(change, number, ended));

@@ -281,8 +281,8 @@ public final class ClusterState {
         }
         Member known = member(successor);
         if (known != null && known.standing() != Standing.REMOVED && isOwner(known)) {
-            throw new IllegalArgumentException(
-                    "node " + successor + " has partitions of its own: only a new node can replace another one");
+            throw new IllegalArgumentException("node " + successor + " has partitions of its own: only a new node can"
+                    + " replace another one; let " + id + " leave instead");
         }
         return change(all -> {
             if (member.standing() == Standing.JOINED) {

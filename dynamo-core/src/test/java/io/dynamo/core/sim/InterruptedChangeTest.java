@@ -12,7 +12,9 @@ import io.dynamo.core.wire.Ballot;
 import io.dynamo.core.wire.MessageFrame;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A change meets an abort or a broken network: it ends the same for all members, and its caller is told the truth. */
@@ -95,5 +97,41 @@ class InterruptedChangeTest extends GrowingCluster {
                     .containsOnly(cluster.members().latest().digest());
             List.of("before", "few", "most").forEach(this::assertHas);
         }
+    }
+
+    @Test
+    void replace_thatWaitsForItsSuccessor_isAborted() {
+        open(2, 2);
+        CompletableFuture<Membership> end =
+                ask("a", MemberChange.replace("a", "c")).toCompletableFuture();
+        cluster.await(ask("b", MemberChange.abort()), LIMIT);
+        cluster.run(SECOND);
+        assertThat(end).isCompletedExceptionally();
+
+        cluster.join();
+        cluster.run(SECOND.multipliedBy(20));
+        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
+    }
+
+    /** The member is to leave only in favour of its successor. */
+    @Test
+    void replace_whoseSuccessorHasJoined_butIsRemovedAtOnce_letsTheMemberStay() {
+        open(profile(3, 3).with(new SimulationProfile.Shape(3, 3, 1, 3, 4, true, 0.1)));
+        CompletableFuture<Membership> end =
+                ask("a", MemberChange.replace("a", "d")).toCompletableFuture();
+        cluster.join();
+        cluster.runUntil(
+                () -> Stream.of("a", "b")
+                        .allMatch(id -> cluster.core(id).membership().state().member("d") != null),
+                LIMIT);
+        cluster.isolate("a");
+        cluster.wipe("d");
+        change("b", state -> state.remove("d"));
+        cluster.run(SECOND);
+        cluster.mendLinks();
+        cluster.run(SECOND.multipliedBy(30));
+
+        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
+        assertThat(end).isCompletedExceptionally();
     }
 }
