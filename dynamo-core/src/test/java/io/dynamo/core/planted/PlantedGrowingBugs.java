@@ -14,7 +14,7 @@ final class PlantedGrowingBugs {
                             "isWrite ? PreferenceList.moving(routing, store, partition) : null",
                             "null")
                     .breaks("I4", "I6", "I8", "I1")
-                    .foundBy("growing", 118),
+                    .foundBy("growing", 245),
             PlantedBug.named("a new owner serves reads before it has its data")
                     .in(
                             "membership/ClusterStates",
