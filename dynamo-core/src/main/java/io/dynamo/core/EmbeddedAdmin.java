@@ -98,8 +98,8 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     /**
-     * Replaces a member in two steps: a node inherits the partitions of one that leaves while it joins. No state tells of the
-     * wait for it, so any other change ends the wait, unless that takes the member out.
+     * Replaces a member in two steps: waits until the successor has joined, then lets the member leave. The wait is not part
+     * of the cluster state, so an abort cannot name it: any new state cancels it, unless the member has left or was removed.
      */
     private void joinThenLeave(MemberChange replace, CompletableFuture<Membership> ended) {
         long asked = core.membership().state().number();

@@ -279,7 +279,7 @@ final class RingCache {
             (channels.isDown(node) ? down : up).add(node);
         }
         if (up.isEmpty() && System.nanoTime() - askedNanos > PAUSE_NANOS) {
-            // They may all have been replaced, and a seed knows by whom.
+            // The cached members may all have been replaced. Then the ring is fetched from a seed.
             refresh();
         }
         up.addAll(down);

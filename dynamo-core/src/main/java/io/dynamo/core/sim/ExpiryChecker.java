@@ -103,8 +103,8 @@ final class ExpiryChecker {
     }
 
     /**
-     * Returns whether the reader knows a later write for which a version came from the future, or one that had won over
-     * it. That write replaces it.
+     * Returns whether the context covers a later write whose timestamp is over {@code clock.skew-max} below that of a
+     * version, or of one that has won over it. Such a write replaces the higher version (ADR 0036).
      */
     private boolean mayBeReplaced(String key, Version known, CausalContext context) {
         Version winner = known;
