@@ -22,6 +22,15 @@ final class Accessibility {
           .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`)))
         """;
 
+    /** Measures with text of no width, so that the result does not depend on the fonts of the machine. */
+    private static final String SMALL_TARGETS = """
+        [...document.querySelectorAll('button, input, select')].filter(e => {
+          e.style.letterSpacing = '-1em';
+          const r = (e.type === 'checkbox' ? e.closest('label') : e).getBoundingClientRect();
+          e.style.letterSpacing = '';
+          return r.height > 0 && (r.width < 24 || r.height < 24);
+        }).map(e => e.outerHTML)""";
+
     /**
      * A window that has changed its size is drawn anew some frames later. {@code waitForFunction} cannot wait for that:
      * it calls {@code eval} in each frame, which the page's content security policy forbids.
@@ -71,9 +80,6 @@ final class Accessibility {
     /** Nothing sticks out of the window, and every control is big enough to hit. */
     static void assertFits(Page page) {
         assertThat(page.evaluate(OVERHANG)).as("pixels beside the window").isEqualTo(0);
-        Object small = page.evaluate("[...document.querySelectorAll('button, input, select')].filter(e => { const r ="
-                + " (e.type === 'checkbox' ? e.closest('label') : e).getBoundingClientRect(); return r.width > 0 &&"
-                + " (r.width < 24 || r.height < 24); }).map(e => e.outerHTML)");
-        assertThat((List<?>) small).as("targets below 24 px").isEmpty();
+        assertThat((List<?>) page.evaluate(SMALL_TARGETS)).as("targets below 24 px").isEmpty();
     }
 }
