@@ -37,8 +37,14 @@
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.dir>${maven.multiModuleProjectDirectory}/.ci/forbidden</forbidden.dir>
     <test.heap>1g</test.heap>
-    <!-- Integration tests end before the optimizing compiler pays off. Simulations take twice as long without it. -->
+    <!-- Most tests end before the optimizing compiler pays off. Long simulations take twice as long without it. -->
     <it.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.jit>
+    <test.jit>${it.jit}</test.jit>
+    <test.jvm>-Xmx${test.heap} -XX:+UseSerialGC -Djava.awt.headless=true -Dtest.tier=${test.tier} -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=${test.quiet}</test.jvm>
+    <test.quiet>true</test.quiet>
+    <!-- The first tier of tests. The profiles "deep" and "nightly" are the other two: see CONTRIBUTING.md. -->
+    <test.tier>fast</test.tier>
+    <test.tags>!(deep | nightly)</test.tags>
 
     <!-- library -->
     <caffeine.version>3.3.1</caffeine.version>
@@ -415,7 +421,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} -Djava.awt.headless=true</argLine>
+          <argLine>${test.jvm} ${test.jit}</argLine>
+          <groups>${test.tags}</groups>
+          <forkCount>2</forkCount>
+          <printSummary>false</printSummary>
           <includes>
             <include>**/*Test.java</include>
           </includes>
@@ -425,7 +434,10 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx${test.heap} ${it.jit} -Djava.awt.headless=true</argLine>
+          <argLine>${test.jvm} ${it.jit}</argLine>
+          <groups>${test.tags}</groups>
+          <forkCount>2</forkCount>
+          <printSummary>false</printSummary>
           <includes>
             <include>**/*IT.java</include>
           </includes>
@@ -598,22 +610,31 @@
         <javac.failOnWarning>false</javac.failOnWarning>
       </properties>
     </profile>
-    <!-- Many more simulated seeds than an ordinary build. -->
+    <!-- Seeds, planted bugs, processes, browser and containers. Repeats nothing of the first tier, nor its gates. -->
     <profile>
-      <id>sim.long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <sim.seeds>20000</sim.seeds>
-                <sim.determinism.seeds>500</sim.determinism.seeds>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <id>deep</id>
+      <properties>
+        <test.tier>deep</test.tier>
+        <test.tags>deep | sampled</test.tags>
+        <test.jit />
+        <enforcer.skip>true</enforcer.skip>
+        <forbidden.output.skip>true</forbidden.output.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- What takes too long for every push. -->
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <test.tier>nightly</test.tier>
+        <test.tags>nightly | sampled</test.tags>
+        <test.jit />
+        <enforcer.skip>true</enforcer.skip>
+        <forbidden.output.skip>true</forbidden.output.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
     </profile>
   </profiles>
 </project>
