@@ -22,6 +22,8 @@
     <module>dynamo-core</module>
     <module>dynamo-storage-rocksdb</module>
     <module>dynamo-transport-grpc</module>
+    <module>extras/dynamo-testkit</module>
+    <module>extras/dynamo-server</module>
     <module>examples</module>
   </modules>
 
@@ -116,22 +118,13 @@
       </dependency>
       <dependency>
         <groupId>io.dynamo</groupId>
-        <artifactId>dynamo-api</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.dynamo</groupId>
         <artifactId>dynamo-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dynamo</groupId>
-        <artifactId>dynamo-core</artifactId>
+        <artifactId>dynamo-testkit</artifactId>
         <version>${project.version}</version>
-        <classifier>testkit</classifier>
-        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.dynamo</groupId>
@@ -312,6 +305,28 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <pluginManagement>
       <plugins>
@@ -410,7 +425,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- One line, or javac reads it as several arguments. -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.off}</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(target/generated-sources|testkit/contract)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.off}</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -528,9 +543,10 @@
                 <signaturesFile>${forbidden.dir}/everywhere.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
-                <exclude>io/dynamo/core/wire/proto/**</exclude>
+                <exclude>io/dynamo/core/codec/proto/**</exclude>
                 <exclude>io/dynamo/transport/grpc/proto/**</exclude>
                 <exclude>io/dynamo/client/proto/**</exclude>
+                <exclude>io/dynamo/testkit/contract/**</exclude>
                 <exclude>**/jmh_generated/**</exclude>
               </excludes>
             </configuration>

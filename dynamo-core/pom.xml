@@ -11,7 +11,7 @@
   <artifactId>dynamo-core</artifactId>
 
   <name>Dynamo Core</name>
-  <description>The node: a deterministic, non-blocking machine, with memory storage and in-process transport; the simulator is the artifact `testkit`.</description>
+  <description>The node: a deterministic, non-blocking machine, with memory storage and in-process transport.</description>
 
   <dependencies>
     <dependency>
@@ -38,31 +38,6 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dynamo</groupId>
-      <artifactId>dynamo-api</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -96,36 +71,6 @@
             </manifestEntries>
           </archive>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-jar</id>
-            <configuration>
-              <excludes>
-                <exclude>io/dynamo/core/sim/**</exclude>
-                <exclude>io/dynamo/core/check/**</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <!-- The simulator and the history checker: a jar of their own, which applications take with test scope. -->
-          <execution>
-            <id>testkit</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <classifier>testkit</classifier>
-              <includes>
-                <include>io/dynamo/core/sim/**</include>
-                <include>io/dynamo/core/check/**</include>
-              </includes>
-              <archive>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.dynamo.core.testkit</Automatic-Module-Name>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>de.thetaphi</groupId>
@@ -142,7 +87,7 @@
                 <signaturesFile>${forbidden.dir}/core.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
-                <exclude>io/dynamo/core/wire/proto/**</exclude>
+                <exclude>io/dynamo/core/codec/proto/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -158,7 +103,7 @@
                 <signaturesFile>${forbidden.dir}/core-time-and-threads.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
-                <exclude>io/dynamo/core/wire/proto/**</exclude>
+                <exclude>io/dynamo/core/codec/proto/**</exclude>
                 <exclude>io/dynamo/core/runtime/System*.class</exclude>
                 <!-- An engine is called by many lanes at once; its locks are explained there. -->
                 <exclude>io/dynamo/core/storage/MemoryStorageEngine*.class</exclude>
@@ -178,7 +123,7 @@
                 <signaturesFile>${forbidden.dir}/core-hash-order.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
-                <exclude>io/dynamo/core/wire/proto/**</exclude>
+                <exclude>io/dynamo/core/codec/proto/**</exclude>
                 <exclude>io/dynamo/core/runtime/LookupTable.class</exclude>
                 <exclude>io/dynamo/core/runtime/LookupTable$*.class</exclude>
               </excludes>

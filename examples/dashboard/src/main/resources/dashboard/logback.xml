@@ -6,7 +6,10 @@
   </appender>
 
   <!-- The page says which nodes are silent; here it would be said for each node that notices. -->
+  <logger name="io.dynamo.core.change" level="ERROR" />
+  <logger name="io.dynamo.core.link" level="ERROR" />
   <logger name="io.dynamo.core.membership" level="ERROR" />
+  <logger name="io.dynamo.core.recovery" level="ERROR" />
 
   <root level="WARN">
     <appender-ref ref="console" />

@@ -17,7 +17,6 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -30,11 +29,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks the allowed dependencies between packages. {@link SourceRulesTest} checks what bytecode does not show. */
-@AnalyzeClasses(packages = "io.dynamo", importOptions = ArchitectureTest.MainCode.class)
+/** Checks the allowed dependencies between packages. {@code SourceRulesTest} checks what bytecode does not show. */
+@AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-    private static final String GENERATED = "io.dynamo.core.wire.proto..";
-    private static final String[] TESTKIT = {"io.dynamo.core.sim..", "io.dynamo.core.check.."};
+    private static final String GENERATED = "io.dynamo.core.codec.proto..";
     private static final String[] SHARED = {"io.dynamo.api..", "io.dynamo.spi..", "org.jspecify.annotations.."};
 
     private static final Pattern EXPORTED = Pattern.compile("io\\.dynamo\\.(api|spi)(\\..*)?");
@@ -60,9 +58,9 @@ class ArchitectureTest {
     static final ArchRule api_seesOnlyItselfAndJavaBase = leaf("io.dynamo.api..", "io.dynamo.spi..");
 
     @ArchTest
-    static final ArchRule protobuf_isSeenByWireOnly = noClasses()
+    static final ArchRule protobuf_isSeenByCodecOnly = noClasses()
             .that()
-            .resideOutsideOfPackage("io.dynamo.core.wire..")
+            .resideOutsideOfPackage("io.dynamo.core.codec..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.google.protobuf..", GENERATED)
@@ -74,15 +72,6 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "org.rocksdb..", "io.dynamo.storage..", "io.dynamo.transport..")
             .because("plug-ins are found by ServiceLoader: take the SPI of io.dynamo.spi instead");
-
-    @ArchTest
-    static final ArchRule simulator_isUsedByTestsOnly = noClasses()
-            .that()
-            .resideOutsideOfPackages(TESTKIT)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(TESTKIT)
-            .because("the simulator is not in the production jar: move the shared part out of it");
 
     @ArchTest
     static final ArchRule staticFields_areFinal = fields().that()
@@ -198,14 +187,6 @@ class ArchitectureTest {
                     .filter(type -> !isExported(type) && !javaBase().test(type))
                     .forEach(type -> events.add(SimpleConditionEvent.violated(
                             unit, unit.getFullName() + " shows " + type.getName() + ", which is not exported")));
-        }
-    }
-
-    /** Leaves out the tests, also those in the test-jar of the api. */
-    static final class MainCode implements ImportOption {
-        @Override
-        public boolean includes(Location location) {
-            return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.contains("-tests.jar");
         }
     }
 

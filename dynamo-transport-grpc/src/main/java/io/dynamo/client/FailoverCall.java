@@ -4,6 +4,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
+import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.spi.Address;

@@ -5,6 +5,7 @@ import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembersRequest;

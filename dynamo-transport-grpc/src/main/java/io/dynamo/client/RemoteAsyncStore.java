@@ -11,6 +11,8 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.FailoverCall.Operation;
+import io.dynamo.client.mapping.ApiMapper;
+import io.dynamo.client.mapping.OptionMapper;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;

@@ -6,6 +6,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Trace;
 import io.dynamo.api.ValueException;
+import io.dynamo.client.mapping.TraceMapper;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.Value;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
+import io.dynamo.client.mapping.OptionMapper;
 import io.dynamo.client.proto.KeysResponse;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -10,7 +10,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;

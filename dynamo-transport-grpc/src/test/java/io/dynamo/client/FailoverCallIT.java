@@ -16,6 +16,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.Failure;

@@ -2,8 +2,8 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.wire.RangeRequest;
-import io.dynamo.core.wire.RangeResponse;
+import io.dynamo.core.wire.TransferProtocol.RangeRequest;
+import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;

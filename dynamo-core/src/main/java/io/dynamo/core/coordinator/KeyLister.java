@@ -3,7 +3,7 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.core.wire.ListKeysResponse;
+import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;

@@ -6,7 +6,7 @@ import io.dynamo.api.Trace;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

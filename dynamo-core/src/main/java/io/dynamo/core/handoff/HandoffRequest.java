@@ -4,8 +4,8 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.PutReplicaRequest;
-import io.dynamo.core.wire.PutReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import java.util.concurrent.TimeUnit;
 
 /** Sends one record to one of its owners, which merges it like any write, and waits for the acknowledgement. */

@@ -1,8 +1,14 @@
 package io.dynamo.core.membership;
 
 import io.dynamo.api.NodeEvent.GossipRound;
-import io.dynamo.core.wire.DirectoryTableMessage;
-import io.dynamo.core.wire.GossipMessage;
+import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.recovery.DataDirectoryRegistry;
+import io.dynamo.core.recovery.DirectoryTable;
+import io.dynamo.core.recovery.DirectoryTableCodec;
+import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
+import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.Message;
 import java.util.List;
 import java.util.Map;

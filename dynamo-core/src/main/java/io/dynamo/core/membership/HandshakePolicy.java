@@ -2,10 +2,15 @@ package io.dynamo.core.membership;
 
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.DirectoryId;
-import io.dynamo.core.membership.DataDirectoryRegistry.Judgement;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.recovery.DataDirectoryRegistry;
+import io.dynamo.core.recovery.DataDirectoryRegistry.Judgement;
+import io.dynamo.core.recovery.DirectoryHighWaterMarks;
+import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
-import io.dynamo.core.wire.Handshake;
-import io.dynamo.core.wire.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,9 +1,14 @@
 package io.dynamo.core.membership;
 
+import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.link.HeartbeatTimes;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.Handshake;
-import io.dynamo.core.wire.HandshakeResponse;
-import io.dynamo.core.wire.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,19 +1,31 @@
 package io.dynamo.core.membership;
 
 import io.dynamo.api.MemberStatus;
+import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.change.StateMessageHandler;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.link.DetectorState;
+import io.dynamo.core.link.FailureDetector;
+import io.dynamo.core.link.Links;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.core.recovery.DataDirectoryRegistry;
+import io.dynamo.core.recovery.DataLossDetector;
+import io.dynamo.core.recovery.DirectoryHighWaterMarks;
+import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.wire.Chunk;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.Handshake;
-import io.dynamo.core.wire.HandshakeResponse;
-import io.dynamo.core.wire.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.ProbeRequest;
-import io.dynamo.core.wire.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.WriteBatch;
@@ -45,7 +57,6 @@ public final class Membership implements PeerLink.Sender {
     private static final long OVERSLEPT_NANOS = 2 * ROUND_NANOS;
     // Takes the place of the lane in a request id: answers to probes concern only the failure detector.
     private static final long NO_LANE = 0xff;
-    static final long SILENCE_NANOS = 3 * ROUNDS_PER_HEARTBEAT * ROUND_NANOS + ROUND_NANOS;
 
     private final MembershipContext context;
     private final Links all;
@@ -172,7 +183,7 @@ public final class Membership implements PeerLink.Sender {
             detector.judge(links.values(), now);
         }
         for (PeerLink link : links.values()) {
-            if (!link.isSelf() && link.isLinked() && now - link.heardNanos() > SILENCE_NANOS) {
+            if (!link.isSelf() && link.isLinked() && now - link.heardNanos() > PeerLink.SILENCE_NANOS) {
                 String reason = "no answer for " + TimeUnit.NANOSECONDS.toMillis(now - link.heardNanos()) + " ms";
                 if (link.isRemoved()) {
                     link.refused(reason);
@@ -430,7 +441,7 @@ public final class Membership implements PeerLink.Sender {
 
     /** Returns whether this node may have missed heartbeats: it started lately, or was paused. */
     private boolean isDeaf(long nowNanos) {
-        return nowNanos - roundDueNanos > OVERSLEPT_NANOS || nowNanos - listeningNanos < SILENCE_NANOS;
+        return nowNanos - roundDueNanos > OVERSLEPT_NANOS || nowNanos - listeningNanos < PeerLink.SILENCE_NANOS;
     }
 
     private void accept(PeerLink link, Handshake handshake) {

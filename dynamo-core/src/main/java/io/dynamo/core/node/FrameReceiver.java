@@ -1,14 +1,14 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.codec.ChunkAssembler;
+import io.dynamo.core.codec.ForeignText;
+import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Chunk;
-import io.dynamo.core.wire.ChunkAssembler;
-import io.dynamo.core.wire.ClusterStateMessage;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.ForeignText;
-import io.dynamo.core.wire.JoinRequest;
-import io.dynamo.core.wire.MessageFrame;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.Transport;

@@ -2,8 +2,8 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.wire.ProbeRequest;
-import io.dynamo.core.wire.ProbeResponse;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
+import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import org.slf4j.Logger;

@@ -3,12 +3,12 @@ package io.dynamo.core.node;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.wire.CoordinatePutRequest;
 import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.ProbeRequest;
-import io.dynamo.core.wire.PutReplicaRequest;
-import io.dynamo.core.wire.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 
 /**
  * Rejects requests that were sent to another incarnation of this node, use another placement, or are too old. Thread:

@@ -1,19 +1,19 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.wire.CompareRecordRequest;
-import io.dynamo.core.wire.CompareTreesRequest;
-import io.dynamo.core.wire.CoordinatePutRequest;
-import io.dynamo.core.wire.GetReplicaRequest;
-import io.dynamo.core.wire.LeafRequest;
-import io.dynamo.core.wire.ListKeysRequest;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
+import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
+import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.core.wire.MerkleProtocol.LeafRequest;
+import io.dynamo.core.wire.MerkleProtocol.SubtreesRequest;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.ProbeRequest;
-import io.dynamo.core.wire.PurgeRequest;
-import io.dynamo.core.wire.PutReplicaRequest;
-import io.dynamo.core.wire.RangeRequest;
-import io.dynamo.core.wire.SizeRequest;
-import io.dynamo.core.wire.SubtreesRequest;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.TransferProtocol.RangeRequest;
+import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.change.Joining;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoredClusterState;
-import io.dynamo.core.membership.Joining;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;

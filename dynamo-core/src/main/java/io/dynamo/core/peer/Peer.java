@@ -1,6 +1,6 @@
 package io.dynamo.core.peer;
 
-import io.dynamo.core.wire.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 
 /** Represents a member of the cluster as this node sees it; this node itself is one, too. Thread: any. */

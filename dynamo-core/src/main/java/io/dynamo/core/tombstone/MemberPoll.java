@@ -2,8 +2,8 @@ package io.dynamo.core.tombstone;
 
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
-import io.dynamo.core.wire.PurgeRequest;
-import io.dynamo.core.wire.PurgeResponse;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
+import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.PurgeRequest;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.dynamo.core.tombstone;
 
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
-import io.dynamo.core.wire.PurgeRequest;
-import io.dynamo.core.wire.PurgeRequest.Step;
-import io.dynamo.core.wire.PurgeResponse;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest.Step;
+import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -30,7 +30,7 @@ public record Chunk(long transfer, int index, int count, int total, long timeout
     }
 
     /** Returns the offset of a part in the message. */
-    static long offsetOf(int index, int count, int total) {
+    public static long offsetOf(int index, int count, int total) {
         return (long) index * ((total - 1) / count + 1);
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.dynamo.core.coordinator.FakeRoutingTable;
-import io.dynamo.core.coordinator.FakeRuntime;
 import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.runtime.FakeRuntime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.coordinator.FakePeer;
 import io.dynamo.core.coordinator.FakeRoutingTable;
-import io.dynamo.core.coordinator.FakeRuntime;
 import io.dynamo.core.metrics.LatencyHistogram;
 import io.dynamo.core.metrics.NodeStats;
-import io.dynamo.core.wire.Handshake;
+import io.dynamo.core.runtime.FakeRuntime;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.ReplicaContext;
+import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;

@@ -1,7 +1,7 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.wire.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,16 +3,15 @@ package io.dynamo.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.core.TestRuntime;
-import io.dynamo.core.TestTime;
+import io.dynamo.core.codec.ChunkedMessage;
+import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.wire.Chunk;
-import io.dynamo.core.wire.ChunkedMessage;
 import io.dynamo.core.wire.Envelope;
-import io.dynamo.core.wire.GetReplicaRequest;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.MessageFrame;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.spi.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,12 +24,12 @@ class FrameReceiverTest {
     private static final int LIMIT = 4_096;
     private static final GetReplicaRequest GET = new GetReplicaRequest(7, "notes", new byte[900], 1_000_000);
 
-    private final TestTime time = new TestTime();
+    private final FakeRuntime time = new FakeRuntime();
     private final List<Message> received = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private Runnable onMessage = () -> {};
     private final FrameReceiver receiver = new FrameReceiver(
-            new TestRuntime(time, 1, 0),
+            time,
             settings(),
             id -> id.equals("b"),
             envelope -> {
@@ -114,7 +113,7 @@ class FrameReceiverTest {
 
         assertThat(receiver.dropped().overLimit()).isGreaterThanOrEqualTo(100 - LIMIT / 500);
         onMessage = () -> {};
-        time.run(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1).toNanos());
         chunks("b").forEach(receiver::receive);
         assertThat(received).as("the receiver goes on").hasSize(2);
         assertThat(failures).isEmpty();
@@ -124,7 +123,7 @@ class FrameReceiverTest {
     void incompleteMessages_areGivenUpAlthoughNothingMoreComes() {
         receiver.receive(chunks("b").get(0));
 
-        time.run(Duration.ofSeconds(25));
+        time.advance(Duration.ofSeconds(25).toNanos());
 
         assertThat(receiver.dropped().expired()).isEqualTo(1);
     }

@@ -2,8 +2,6 @@ package io.dynamo.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.core.TestRuntime;
-import io.dynamo.core.TestTime;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +11,7 @@ class LaneTest {
     @Test
     void errorThatComesAgainWhileItIsReported_releasesTheLane() {
         OutOfMemoryError full = new OutOfMemoryError("a full heap");
-        Lane lane = new Lane(new TestRuntime(new TestTime(), 1, 0), () -> {}, failure -> {
+        Lane lane = new Lane(new FakeRuntime(), () -> {}, failure -> {
             throw full;
         });
         AtomicInteger done = new AtomicInteger();

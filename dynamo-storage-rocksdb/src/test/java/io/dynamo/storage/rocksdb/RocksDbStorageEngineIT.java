@@ -1,7 +1,7 @@
 package io.dynamo.storage.rocksdb;
 
 import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.StorageEngineContract;
+import io.dynamo.testkit.contract.StorageEngineContract;
 import java.nio.file.Path;
 
 class RocksDbStorageEngineIT extends StorageEngineContract {

@@ -1,7 +1,7 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.client.RemoteServices;
 import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.service.RemoteServices;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;

@@ -1,7 +1,7 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.client.RemoteServices;
 import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.service.RemoteServices;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Transport.Receiver;

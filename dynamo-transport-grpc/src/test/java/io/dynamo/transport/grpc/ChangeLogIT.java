@@ -48,7 +48,7 @@ class ChangeLogIT {
     @Test
     void silence_ofAMemberThatHasLeft_isNoWarning() {
         try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("transport.type", "grpc"));
-                CapturedLog log = new CapturedLog("io.dynamo.core.membership")) {
+                CapturedLog log = new CapturedLog("io.dynamo.core")) {
             cluster.remove("c");
             cluster.kill("b");
 

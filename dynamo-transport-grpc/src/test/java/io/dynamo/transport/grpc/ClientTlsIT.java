@@ -13,7 +13,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.client.AdminCommand;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

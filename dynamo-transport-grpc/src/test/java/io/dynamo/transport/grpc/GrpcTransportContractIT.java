@@ -1,7 +1,7 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.spi.Transport;
-import io.dynamo.spi.TransportContract;
+import io.dynamo.testkit.contract.TransportContract;
 
 class GrpcTransportContractIT extends TransportContract {
 

@@ -12,7 +12,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.Address;
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;

@@ -11,7 +11,7 @@ import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.TransportProvider.Identity;
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import io.dynamo.transport.grpc.proto.PipeGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;

@@ -80,6 +80,8 @@ final class Accessibility {
     /** Nothing sticks out of the window, and every control is big enough to hit. */
     static void assertFits(Page page) {
         assertThat(page.evaluate(OVERHANG)).as("pixels beside the window").isEqualTo(0);
-        assertThat((List<?>) page.evaluate(SMALL_TARGETS)).as("targets below 24 px").isEmpty();
+        assertThat((List<?>) page.evaluate(SMALL_TARGETS))
+                .as("targets below 24 px")
+                .isEmpty();
     }
 }

@@ -2,7 +2,7 @@ package io.dynamo.examples.cart;
 
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Health;
-import io.dynamo.core.NodeMetrics;
+import io.dynamo.core.embedded.NodeMetrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;

@@ -3,7 +3,7 @@ package io.dynamo.examples.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.examples.cart.RestClient.Answer;
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

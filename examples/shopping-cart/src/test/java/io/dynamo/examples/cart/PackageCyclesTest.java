@@ -3,13 +3,12 @@ package io.dynamo.examples.cart;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Checks all modules for package cycles. It is here because only this example depends on all modules. */
-@AnalyzeClasses(packages = "io.dynamo", importOptions = PackageCyclesTest.MainCode.class)
+@AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackageCyclesTest {
 
     @ArchTest
@@ -18,12 +17,4 @@ class PackageCyclesTest {
             .beFreeOfCycles()
             .because("a cycle makes two packages one: move the shared part into the lower of the two, or behind an"
                     + " interface there");
-
-    /** Leaves out the tests, also those in the test-jar of the api. */
-    static final class MainCode implements ImportOption {
-        @Override
-        public boolean includes(Location location) {
-            return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.contains("-tests.jar");
-        }
-    }
 }

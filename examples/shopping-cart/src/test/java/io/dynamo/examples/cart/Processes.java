@@ -1,6 +1,6 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.testing.FreePorts;
+import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

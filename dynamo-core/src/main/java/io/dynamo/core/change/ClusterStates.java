@@ -1,0 +1,433 @@
+package io.dynamo.core.change;
+
+import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.link.Links;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.MembershipRoutingTable;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.ClusterState.Phase;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings each new cluster state into use on this node, and leads changes of members to their end. See
+ * {@link ClusterState} for the phases.
+ *
+ * <p>Confined to the control lane, except {@link #present} and {@link #proposer}.
+ */
+public final class ClusterStates {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
+
+    private final MembershipContext context;
+    private final Links all;
+    private final Map<String, PeerLink> links;
+    private final Paxos paxos;
+    private final Consumer<String> admit;
+    private final Proposer proposer;
+    private final boolean wasRemoved;
+    private volatile ClusterState present;
+    private ClusterState latest;
+    private BooleanSupplier isCatchingUp = () -> true;
+    // A state is being brought into use; the next one waits.
+    private boolean isBusy;
+
+    /**
+     * Starts with the stored state.
+     *
+     * @param admit called for each member of a new state
+     * @throws StorageException if the storage cannot be read
+     */
+    public ClusterStates(MembershipContext context, Links all, ClusterState stored, Consumer<String> admit) {
+        this.context = context;
+        this.all = all;
+        this.links = all.byId();
+        this.paxos = new Paxos(context, links);
+        this.admit = admit;
+        this.proposer = new Proposer(context, this);
+        this.wasRemoved = StoredClusterState.isRemoved(context.engine());
+        this.present = withStores(stored);
+        this.latest = present;
+    }
+
+    /** Adds the configured N of each store to a state, as this node may compute its successor. */
+    private ClusterState withStores(ClusterState state) {
+        Map<String, Integer> nByStore = new TreeMap<>();
+        context.settings().stores().forEach((name, store) -> nByStore.put(name, store.n()));
+        return state.withStores(nByStore);
+    }
+
+    /** Returns the state that this node uses. */
+    public ClusterState present() {
+        return present;
+    }
+
+    /**
+     * Returns the address at which others reach this node: the configured one, unless it is a loopback address and they know
+     * a better one.
+     */
+    public Address ownAddress() {
+        String id = context.settings().nodeId();
+        Address configured = context.settings().cluster().members().stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst()
+                .orElseThrow()
+                .address();
+        Member known = present.member(id);
+        return known != null && configured.isLoopback() && !known.address().isLoopback() ? known.address() : configured;
+    }
+
+    /** Returns whether no partition moves, and all members that are up know that, after a change with some number. */
+    public boolean hasSettledSince(long number) {
+        ClusterState state = present;
+        return state.number() >= number
+                && state.phase() == Phase.STABLE
+                && state.present().stream()
+                        .map(links::get)
+                        .allMatch(link -> link != null
+                                && (link.isSelf() || !link.isLinked() || link.clusterState() >= state.number()));
+    }
+
+    /** Returns a digest of the number and the owners of the latest state that this node knows. */
+    public long digest() {
+        return latest.number() ^ latest.digest();
+    }
+
+    /** Returns the number of the state that this node uses. */
+    public long number() {
+        return present.number();
+    }
+
+    Paxos paxos() {
+        return paxos;
+    }
+
+    public Proposer proposer() {
+        return proposer;
+    }
+
+    /** Returns whether a state is the latest one that this node knows, and it has not proposed a successor. */
+    boolean mayPropose(ClusterState state) {
+        return state == latest && !paxos.isRunning();
+    }
+
+    /** Starts to lead changes; {@code catchingUp} tells whether this node has data to recover or to hand off. */
+    public void start(BooleanSupplier catchingUp) {
+        isCatchingUp = catchingUp;
+        if (wasRemoved) {
+            removed();
+            return;
+        }
+        if (present.number() > 0) {
+            isBusy = true;
+            copy(present);
+            settle(present.phase() == Phase.STABLE);
+        }
+    }
+
+    /** Tells a node the state of this one. */
+    public void tell(PeerLink link) {
+        tell(link, latest);
+    }
+
+    private void tell(PeerLink link, ClusterState state) {
+        link.sendUnlinked(JoinProof.signed(context.settings().cluster(), ClusterStateCodec.encode(state)));
+    }
+
+    /** Handles the state of a member, and answers if this node knows a later one. */
+    void learn(PeerLink from, ClusterState state) {
+        if (isAfter(latest, state)) {
+            tell(from);
+        } else {
+            follow(state, from.id());
+        }
+    }
+
+    private void follow(ClusterState state, String toldBy) {
+        if (isAfter(state, latest)) {
+            latest = withStores(state);
+            context.callbacks()
+                    .events()
+                    .tell(ClusterChanged.class, (node, at) -> new ClusterChanged(node, at, state.number(), toldBy));
+            bringIntoUse();
+        }
+    }
+
+    /** Two states with one number exist only if a voter has forgotten its vote with its disk: then one rule settles it. */
+    static boolean isAfter(ClusterState state, ClusterState other) {
+        return state.number() > other.number()
+                || state.number() == other.number()
+                        && Arrays.compareUnsigned(ClusterStateCodec.encode(state), ClusterStateCodec.encode(other)) > 0;
+    }
+
+    /** Runs every 200 ms. */
+    public void round() {
+        paxos.again(present);
+        bringIntoUse();
+        lead();
+        finishVote();
+        tellFounder();
+    }
+
+    /** An accepted successor cannot be taken back. Left alone, it would take effect with the next change, maybe weeks later. */
+    private void finishVote() {
+        ClusterState abandoned = latest == present ? paxos.abandoned(present) : null;
+        if (abandoned != null) {
+            propose(present, abandoned);
+        }
+    }
+
+    /**
+     * Tells the first member of the cluster where it belongs while it does not answer. It needs no seeds, and so would begin
+     * another cluster if it lost its disk.
+     */
+    private void tellFounder() {
+        ClusterState state = present;
+        if (state.number() > 0 && isLeader(state)) {
+            state.members().stream()
+                    .filter(member -> member.standing() != Standing.REMOVED && state.beganWith(member.id()))
+                    .map(member -> links.get(member.id()))
+                    .filter(link -> link != null && !link.isLinked())
+                    .forEach(this::tell);
+        }
+    }
+
+    /** Returns whether this node has never known another member. */
+    boolean isAlone() {
+        return latest.number() == 0 && latest.members().size() == 1;
+    }
+
+    /**
+     * Lets a node that is alone return to a cluster, if it was the first member of that: then it has lost its disk. It copies
+     * its data from the others, once one of them has told it so, and hands off what it has accepted alone.
+     */
+    void returnTo(ClusterState state, String toldBy) {
+        String self = context.settings().nodeId();
+        // Stored first: it must never pass for an owner that has its data.
+        if (state.beganWith(self) && context.callbacks().recovery().markUnknown()) {
+            write(StoredClusterState.returning(new WriteBatch()), Durability.SYNC, failure -> {
+                if (failure == null && isAlone()) {
+                    LOG.warn("node {}: has lost its data and has no seeds: returns to its cluster, {}", self, state);
+                    follow(state, toldBy);
+                }
+            });
+        }
+    }
+
+    private void bringIntoUse() {
+        if (isBusy || latest == present) {
+            return;
+        }
+        String id = context.settings().nodeId();
+        if (!latest.present().contains(id)) {
+            removed();
+            // After a restart it may find nobody who tells it again.
+            write(StoredClusterState.removed(new WriteBatch()), Durability.SYNC, failure -> isBusy = failure == null);
+            return;
+        }
+        ClusterState next = latest;
+        BitSet before = present.ownedBy(id, context.settings()::replicasMax);
+        BitSet gained = next.ownedBy(id, context.settings()::replicasMax);
+        gained.andNot(before);
+        BitSet both = (BitSet) before.clone();
+        both.or(gained);
+        // Nobody may ask this node for a partition before it knows that it has to copy it.
+        if (!context.callbacks().recovery().ownersChange(both, gained)) {
+            return;
+        }
+        isBusy = true;
+        write(StoredClusterState.put(new WriteBatch(), next), Durability.SYNC, failure -> {
+            if (failure == null) {
+                MembershipRoutingTable table = all.prepare(next);
+                next.members().forEach(member -> admit.accept(member.id()));
+                context.callbacks()
+                        .lanes()
+                        .get()
+                        .follow(table, () -> context.callbacks().control().accept(() -> use(next, table)));
+            } else {
+                isBusy = false;
+                LOG.warn("node {}: cannot store {}, will try again: {}", id, next, failure.getMessage());
+            }
+        });
+    }
+
+    /** Stops this node for good: it follows no later state. */
+    private void removed() {
+        isBusy = true;
+        context.callbacks()
+                .onFatal()
+                .accept(ClusterState.removed(context.settings().nodeId()));
+    }
+
+    private interface Written {
+        void written(@Nullable StorageException failure);
+    }
+
+    private void write(WriteBatch batch, Durability durability, Written done) {
+        try {
+            context.engine()
+                    .write(
+                            batch,
+                            durability,
+                            failure -> context.callbacks().control().accept(() -> done.written(failure)));
+        } catch (StorageException e) {
+            done.written(e);
+        }
+    }
+
+    private void use(ClusterState next, MembershipRoutingTable table) {
+        String id = context.settings().nodeId();
+        boolean hasMoved = present.phase() != Phase.STABLE || next.number() > present.number() + 1;
+        all.use(table);
+        copy(next);
+        present = next;
+        LOG.info("node {}: {}", id, next);
+        own();
+        settle(next.phase() == Phase.STABLE && hasMoved);
+    }
+
+    /**
+     * Notes what this node has to copy. All owners of a partition that moves compare it with each other, whatever they have:
+     * one that stays may get the keys of a store with a smaller N, or lack writes that only a former owner has; and another
+     * one may have missed an earlier change.
+     */
+    private void copy(ClusterState state) {
+        BitSet owned = state.ownedBy(context.settings().nodeId(), context.settings()::replicasMax);
+        BitSet moving = new BitSet();
+        if (state.phase() == Phase.COPYING) {
+            MembershipRoutingTable table = all.routing();
+            owned.stream()
+                    .filter(partition -> table.movingList(partition) != null)
+                    .forEach(moving::set);
+        }
+        context.callbacks().recovery().ownersChange(owned, moving);
+    }
+
+    /** Tells the lanes which partitions this node owns. */
+    private void own() {
+        context.callbacks()
+                .lanes()
+                .get()
+                .own(present.ownedBy(context.settings().nodeId(), context.settings()::replicasMax));
+    }
+
+    /** Copies partitions that this node has got, and deletes those that it has lost, unless that is done. */
+    private void settle(boolean isAtRest) {
+        long number = present.number();
+        boolean drops = isAtRest && !isClean(number);
+        context.callbacks()
+                .lanes()
+                .get()
+                .settle(
+                        drops,
+                        () -> context.callbacks().control().accept(() -> {
+                            isBusy = false;
+                            if (drops) {
+                                // If this is lost, the next start looks once more.
+                                write(
+                                        StoredClusterState.clean(new WriteBatch(), number),
+                                        Durability.BUFFERED,
+                                        failure -> {});
+                            }
+                        }));
+    }
+
+    private boolean isClean(long number) {
+        try {
+            return StoredClusterState.isClean(context.engine(), number);
+        } catch (StorageException e) {
+            // To look once more does no harm.
+            return false;
+        }
+    }
+
+    /** Proposes new addresses, and the next phase when all members have done their part; one member does it for all. */
+    private void lead() {
+        ClusterState state = present;
+        if (isBusy || !mayPropose(state) || !isLeader(state)) {
+            return;
+        }
+        for (Member member : state.members()) {
+            PeerLink link = links.get(member.id());
+            Address address = link == null || !link.isLinked() ? null : link.isSelf() ? ownAddress() : link.address();
+            if (state.number() > 0 && address != null && !address.equals(member.address())) {
+                propose(state, state.moved(member.id(), address));
+                return;
+            }
+        }
+        if (state.phase() == Phase.STABLE) {
+            return;
+        }
+        for (String id : state.present()) {
+            PeerLink link = links.get(id);
+            boolean isDone = link != null
+                    && (link.isSelf()
+                            ? !isCatchingUp.getAsBoolean()
+                            : link.isLinked()
+                                    && link.clusterState() == state.number()
+                                    && link.placement() == state.digest()
+                                    && !link.isCatchingUp());
+            if (!isDone) {
+                return;
+            }
+        }
+        advance(state);
+    }
+
+    /** May have to choose other owners, if one has died. Without a majority, the next round tries again. */
+    private void advance(ClusterState state) {
+        var unused = proposer.changeAtOnce(now -> now == state ? now.advance() : now)
+                .whenComplete((next, failure) -> {
+                    if (failure != null && !(failure instanceof IllegalStateException)) {
+                        LOG.error(
+                                "node {}: cannot go on from {}",
+                                context.settings().nodeId(),
+                                state,
+                                failure);
+                    }
+                });
+    }
+
+    private boolean isLeader(ClusterState state) {
+        for (String voter : state.voters()) {
+            PeerLink link = links.get(voter);
+            if (link != null && link.isLinked()) {
+                return link.isSelf();
+            }
+        }
+        return false;
+    }
+
+    private void propose(ClusterState state, ClusterState successor) {
+        paxos.propose(state, successor, this::chosen);
+    }
+
+    /**
+     * Tells a chosen state to all members at once. Those that miss it learn it by gossip. If this node is no member of it, it
+     * stops only when another one says so: the others may have missed it, and wait for this node.
+     */
+    void chosen(@Nullable ClusterState state) {
+        if (state != null) {
+            if (state.present().contains(context.settings().nodeId())) {
+                follow(state, "");
+            }
+            links.values().stream().filter(link -> !link.isSelf()).forEach(link -> tell(link, state));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.dynamo.core.change;
+
+import io.dynamo.core.config.NodeSettings.Cluster;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Proves that a node which wants to join, and the member that answers, know the secret of the cluster. A trusted
+ * certificate is not enough, as clients have one, too. Pure.
+ */
+final class JoinProof {
+
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private JoinProof() {}
+
+    /** Returns the proof of a node, which no other node can use. */
+    static byte[] of(Cluster cluster, String node) {
+        return of(cluster, bytes("node " + node));
+    }
+
+    private static byte[] of(Cluster cluster, byte[] what) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(bytes("join\0" + cluster.name() + '\0' + cluster.secret()), ALGORITHM));
+            return mac.doFinal(what);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        }
+    }
+
+    static boolean isOf(Cluster cluster, String node, byte[] proof) {
+        return MessageDigest.isEqual(of(cluster, node), proof);
+    }
+
+    /** Returns the message that tells a cluster state. A node that joins believes only those who know the secret. */
+    static ClusterStateMessage signed(Cluster cluster, byte[] state) {
+        return new ClusterStateMessage(cluster.name(), state, "", of(cluster, state));
+    }
+
+    static boolean isSigned(Cluster cluster, ClusterStateMessage told) {
+        return MessageDigest.isEqual(of(cluster, told.state()), told.proof());
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

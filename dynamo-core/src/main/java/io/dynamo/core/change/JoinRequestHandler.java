@@ -1,0 +1,155 @@
+package io.dynamo.core.change;
+
+import io.dynamo.core.codec.ForeignText;
+import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.spi.Address;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes nodes into the cluster. The request may be repeated: a node that is a member by now gets the cluster state.
+ * Confined to the control lane.
+ */
+final class JoinRequestHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
+
+    /** Strangers choose the address of the answer, and could fill the log or open connections without end. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final MembershipContext context;
+    private final List<Handshake.Setting> agreed;
+    private final Map<String, PeerLink> links;
+    private final ClusterStates states;
+    private long refusedNanos;
+
+    JoinRequestHandler(
+            MembershipContext context,
+            List<Handshake.Setting> agreed,
+            Map<String, PeerLink> links,
+            ClusterStates states) {
+        this.context = context;
+        this.agreed = agreed;
+        this.links = links;
+        this.states = states;
+        this.refusedNanos = context.runtime().nanoTime() - REFUSAL_NANOS;
+    }
+
+    void answer(String from, JoinRequest request) {
+        NodeSettings.Cluster cluster = context.settings().cluster();
+        List<String> differences = SharedSettings.differences(agreed, request.settings(), states.present());
+        Member known = states.present().member(from);
+        boolean isMember = known != null && isIn(states.present(), from);
+        if (!request.cluster().equals(cluster.name())) {
+            refuse(request.address(), "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there");
+        } else if (!isMember && context.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
+            refuse(
+                    request.address(),
+                    "the certificate of a client is not enough: with TLS, set the same cluster.secret on all nodes"
+                            + " first");
+        } else if (!isMember && !JoinProof.isOf(cluster, from, request.proof())) {
+            refuse(request.address(), "it has another cluster.secret");
+        } else if (!differences.isEmpty()) {
+            refuse(request.address(), "different configuration: " + String.join("; ", differences));
+        } else if (!reachesEachOther(request.address())) {
+            refuse(
+                    request.address(),
+                    "node " + context.settings().nodeId() + " is known as " + own() + ", and this one as "
+                            + request.address() + ": a loopback address is good only if all nodes have one");
+        } else if (known != null && isMember && known.address().equals(request.address())) {
+            tell(request.address(), states.present());
+        } else if (isMember) {
+            moved(from, request.address());
+        } else {
+            Member member = new Member(
+                    from, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());
+            refuseIfFailed(
+                    request.address(),
+                    states.proposer().changeAtOnce(state -> isIn(state, from) ? state : state.join(member)));
+        }
+    }
+
+    private boolean reachesEachOther(Address other) {
+        return other.isLoopback() == own().isLoopback();
+    }
+
+    private Address own() {
+        Member self = states.present().member(context.settings().nodeId());
+        return self == null ? new Address("unknown", 0) : self.address();
+    }
+
+    private static boolean isIn(ClusterState state, String id) {
+        Member member = state.member(id);
+        return member != null && member.standing() != Standing.REMOVED && !member.isExpected();
+    }
+
+    /** Notes another address of a member that has lost its disk, unless a node with its id runs at the known one. */
+    private void moved(String member, Address address) {
+        PeerLink link = links.get(member);
+        if (link == null || !link.isLinked()) {
+            refuseIfFailed(address, states.proposer().changeAtOnce(state -> state.moved(member, address)));
+        } else if (link.isSelf()) {
+            refuse(address, taken(member));
+        } else {
+            // The node at the known address may have died a moment ago. Then the new one asks again, and finds no link.
+            long heardNanos = link.heardNanos();
+            context.runtime().schedule(PeerLink.SILENCE_NANOS, () -> {
+                if (link.heardNanos() != heardNanos) {
+                    refuse(address, taken(member));
+                }
+            });
+        }
+    }
+
+    private static String taken(String member) {
+        return "node " + member + " is a member and runs at another address: give each node its own node.id";
+    }
+
+    private void refuseIfFailed(Address to, CompletableFuture<ClusterState> change) {
+        var unused = change.whenComplete((state, failure) -> {
+            if (failure == null) {
+                // At once: writes wait for it from now on.
+                tell(to, state);
+            } else if (failure instanceof IllegalArgumentException) {
+                refuse(to, String.valueOf(failure.getMessage()));
+            }
+            // Otherwise the node asks again, this one or another.
+        });
+    }
+
+    private void tell(Address to, ClusterState state) {
+        send(to, JoinProof.signed(context.settings().cluster(), ClusterStateCodec.encode(state)));
+    }
+
+    private void refuse(Address to, String why) {
+        long now = context.runtime().nanoTime();
+        if (now - refusedNanos >= REFUSAL_NANOS) {
+            refusedNanos = now;
+            String shown = ForeignText.shown("the node at " + to + " cannot join: " + why);
+            LOG.warn("node {}: {}", context.settings().nodeId(), shown);
+            String cluster = context.settings().cluster().name();
+            send(to, new ClusterStateMessage(cluster, new byte[0], why, new byte[0]));
+        }
+    }
+
+    private void send(Address to, ClusterStateMessage message) {
+        context.transport()
+                .send(to, new MessageFrame(new Envelope(context.settings().nodeId(), 0, 0, message)));
+    }
+}

@@ -1,0 +1,275 @@
+package io.dynamo.core.change;
+
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.wire.MembershipProtocol.Ballot;
+import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
+import io.dynamo.core.wire.Message;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the successor of a cluster state, so that there is one for each number (Paxos, once for each number). The
+ * owners of partitions vote, and a majority decides.
+ *
+ * <pre>
+ * proposer                                     voter
+ *   Ballot(round) ─────────────────────────────► promises to refuse lower rounds, and tells what it has accepted
+ *   majority: takes the successor that was accepted in the highest round, or its own
+ *   Ballot(round, successor) ──────────────────► accepts it, unless it has promised a higher round
+ *   majority: it is chosen, whatever happens later
+ * </pre>
+ *
+ * <p>Confined to the control lane.
+ */
+final class Paxos {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Paxos.class);
+    private static final byte[] KEY = "vote".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] NOTHING = {};
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final MembershipContext context;
+    private final Map<String, PeerLink> links;
+    private Vote vote;
+    private @Nullable Proposal running;
+    // The highest round that was heard of, for this or an earlier number.
+    private long highestRound;
+    private long lastBallotNanos;
+
+    /** What this node has promised and accepted for the successor with a number. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Vote(long number, long promised, long acceptedRound, byte[] accepted) {
+
+        byte[] bytes() {
+            return ByteBuffer.allocate(3 * Long.BYTES + accepted.length)
+                    .putLong(number)
+                    .putLong(promised)
+                    .putLong(acceptedRound)
+                    .put(accepted)
+                    .array();
+        }
+
+        static Vote parse(byte @Nullable [] bytes) {
+            if (bytes == null) {
+                return new Vote(0, 0, 0, NOTHING);
+            }
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            long number = in.getLong();
+            long promised = in.getLong();
+            long acceptedRound = in.getLong();
+            byte[] accepted = new byte[in.remaining()];
+            in.get(accepted);
+            return new Vote(number, promised, acceptedRound, accepted);
+        }
+    }
+
+    /** A successor that this node proposes. */
+    private static final class Proposal {
+        final long number;
+        final long round;
+        final List<String> voters;
+        final Consumer<@Nullable ClusterState> done;
+        final Set<String> agreed = new TreeSet<>();
+        byte[] successor;
+        long acceptedRound;
+        boolean isSecondPhase;
+
+        Proposal(
+                long number, long round, List<String> voters, byte[] successor, Consumer<@Nullable ClusterState> done) {
+            this.number = number;
+            this.round = round;
+            this.voters = voters;
+            this.successor = successor;
+            this.done = done;
+        }
+
+        Ballot ballot() {
+            return new Ballot(number, round, isSecondPhase ? successor : NOTHING);
+        }
+    }
+
+    /**
+     * Reads what this node has promised.
+     *
+     * @throws StorageException if it cannot be read
+     */
+    Paxos(MembershipContext context, Map<String, PeerLink> links) {
+        this.context = context;
+        this.links = links;
+        this.vote = Vote.parse(context.engine().get(KeySpace.META, KEY));
+        this.highestRound = vote.promised();
+        this.lastBallotNanos = context.runtime().nanoTime();
+    }
+
+    boolean isRunning() {
+        return running != null;
+    }
+
+    /** Returns the successor that this node has accepted, if its proposer has given up or died; else null. */
+    @Nullable
+    ClusterState abandoned(ClusterState present) {
+        boolean isOpen = vote.number() == present.number() + 1 && vote.accepted().length > 0;
+        boolean isQuiet = context.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
+        return isOpen && isQuiet ? ClusterStateCodec.decode(vote.accepted()) : null;
+    }
+
+    /**
+     * Proposes a successor.
+     *
+     * @param present the present state, whose owners vote; this node is one of them
+     * @param successor the proposed one
+     * @param done receives the state that was chosen, which may be another one; null if there was no majority
+     */
+    void propose(ClusterState present, ClusterState successor, Consumer<@Nullable ClusterState> done) {
+        List<String> voters = present.voters();
+        int self = voters.indexOf(context.settings().nodeId());
+        if (self < 0 || running != null) {
+            done.accept(null);
+            return;
+        }
+        // No two voters ever use the same round.
+        long round = (highestRound / voters.size() + 1) * voters.size() + self;
+        highestRound = round;
+        Proposal proposal = new Proposal(successor.number(), round, voters, ClusterStateCodec.encode(successor), done);
+        running = proposal;
+        context.runtime()
+                .schedule(
+                        TIMEOUT_NANOS,
+                        () -> context.callbacks().control().accept(() -> {
+                            if (running == proposal) {
+                                end(null);
+                            }
+                        }));
+        send(proposal, present);
+    }
+
+    private void send(Proposal proposal, ClusterState present) {
+        for (String voter : proposal.voters) {
+            PeerLink link = proposal.agreed.contains(voter) ? null : links.get(voter);
+            if (link != null && link.isSelf()) {
+                onBallot(proposal.ballot(), present, answer -> onResponse(voter, (BallotResponse) answer, present));
+            } else if (link != null) {
+                link.send(proposal.ballot());
+            }
+        }
+    }
+
+    /** Sends the ballot again to voters that have not answered, as frames may be lost. */
+    void again(ClusterState present) {
+        if (running != null) {
+            send(running, present);
+        }
+    }
+
+    private void end(@Nullable ClusterState chosen) {
+        Proposal ending = running;
+        running = null;
+        if (ending != null) {
+            ending.done.accept(chosen);
+        }
+    }
+
+    /**
+     * Votes. The answer is sent after the vote was synced, as it must stay true after a crash.
+     *
+     * @param present this node's state
+     */
+    void onBallot(Ballot ballot, ClusterState present, Consumer<Message> answer) {
+        if (ballot.number() != present.number() + 1) {
+            // One of the two nodes knows an earlier state, and soon learns the latest one.
+            return;
+        }
+        lastBallotNanos = context.runtime().nanoTime();
+        Vote known = vote.number() == ballot.number() ? vote : new Vote(ballot.number(), 0, 0, NOTHING);
+        highestRound = Math.max(highestRound, ballot.round());
+        if (ballot.round() < known.promised()) {
+            answer.accept(new BallotResponse(
+                    ballot.number(), ballot.round(), ballot.hasState(), known.promised(), 0, NOTHING));
+            return;
+        }
+        Vote next = ballot.hasState()
+                ? new Vote(ballot.number(), ballot.round(), ballot.round(), ballot.state())
+                : new Vote(ballot.number(), ballot.round(), known.acceptedRound(), known.accepted());
+        vote = next;
+        BallotResponse granted = new BallotResponse(
+                ballot.number(),
+                ballot.round(),
+                ballot.hasState(),
+                ballot.round(),
+                known.acceptedRound(),
+                known.accepted());
+        write(next, () -> answer.accept(granted));
+    }
+
+    private void write(Vote next, Runnable written) {
+        try {
+            context.engine()
+                    .write(
+                            new WriteBatch().put(KeySpace.META, KEY, next.bytes()),
+                            Durability.SYNC,
+                            failure -> context.callbacks().control().accept(() -> {
+                                if (failure == null) {
+                                    written.run();
+                                } else {
+                                    logNotStored(failure);
+                                }
+                            }));
+        } catch (StorageException e) {
+            logNotStored(e);
+        }
+    }
+
+    private void logNotStored(StorageException failure) {
+        LOG.warn(
+                "node {}: cannot vote on a change of members, as its storage fails: {}",
+                context.settings().nodeId(),
+                failure.getMessage());
+    }
+
+    /** Counts the answer of a voter. */
+    void onResponse(String voter, BallotResponse response, ClusterState present) {
+        highestRound = Math.max(highestRound, response.promised());
+        Proposal proposal = running;
+        if (proposal == null
+                || response.number() != proposal.number
+                || response.round() != proposal.round
+                || response.hasState() != proposal.isSecondPhase) {
+            return;
+        }
+        if (!response.isGranted()) {
+            end(null);
+            return;
+        }
+        if (!proposal.isSecondPhase && response.acceptedRound() > proposal.acceptedRound) {
+            proposal.acceptedRound = response.acceptedRound();
+            proposal.successor = response.accepted();
+        }
+        proposal.agreed.add(voter);
+        if (2 * proposal.agreed.size() <= proposal.voters.size()) {
+            return;
+        }
+        if (proposal.isSecondPhase) {
+            end(ClusterStateCodec.decode(proposal.successor));
+        } else {
+            proposal.isSecondPhase = true;
+            proposal.agreed.clear();
+            send(proposal, present);
+        }
+    }
+}

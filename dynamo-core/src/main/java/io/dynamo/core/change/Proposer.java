@@ -1,0 +1,120 @@
+package io.dynamo.core.change;
+
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterStateCodec;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * Computes the successor of the cluster state and proposes it, until it is chosen or the time is up. Choosing the next
+ * owners of a large ring takes seconds, so it computes outside the lanes, one successor at a time.
+ *
+ * <p>Confined to the control lane, except {@link #change} and {@link #changeAtOnce}.
+ */
+public final class Proposer {
+
+    private static final long CHANGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final MembershipContext context;
+    private final ClusterStates states;
+    private final RandomGenerator random;
+    private boolean isComputing;
+
+    private record Change(
+            UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {}
+
+    Proposer(MembershipContext context, ClusterStates states) {
+        this.context = context;
+        this.states = states;
+        this.random = context.runtime().random("members");
+    }
+
+    /**
+     * Changes the cluster state.
+     *
+     * @param how computes the successor of a state, on any thread; throws an {@link IllegalArgumentException} to refuse, and an
+     *     {@link IllegalStateException} to be asked again later
+     * @return the successor, once a majority has chosen it; fails if there is none within 20 s
+     */
+    public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
+        return change(how, CHANGE_LIMIT_NANOS);
+    }
+
+    /** Does the same once, for those who repeat their request: a node that has died is not proposed again. */
+    CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
+        return change(how, 0);
+    }
+
+    private CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how, long limitNanos) {
+        Change change = new Change(how, context.runtime().nanoTime() + limitNanos, new CompletableFuture<>());
+        onLane(() -> attempt(change));
+        return change.result();
+    }
+
+    private void onLane(Runnable task) {
+        context.callbacks().control().accept(task);
+    }
+
+    private void attempt(Change change) {
+        ClusterState before = states.present();
+        String id = context.settings().nodeId();
+        if (!before.voters().contains(id)) {
+            change.result()
+                    .completeExceptionally(new IllegalStateException(
+                            "node " + id + " owns no partitions yet: ask one of " + before.voters()));
+        } else if (isComputing || !states.mayPropose(before)) {
+            again(change);
+        } else {
+            isComputing = true;
+            var unused = CompletableFuture.supplyAsync(
+                            () -> change.how().apply(before), context.runtime().callbacks())
+                    .whenComplete((successor, failure) -> onLane(() -> {
+                        isComputing = false;
+                        if (failure == null) {
+                            propose(change, before, successor);
+                        } else if (failure.getCause() instanceof IllegalStateException) {
+                            again(change);
+                        } else {
+                            change.result().completeExceptionally(failure.getCause());
+                        }
+                    }));
+        }
+    }
+
+    private void propose(Change change, ClusterState before, ClusterState successor) {
+        if (!states.mayPropose(before)) {
+            again(change);
+        } else if (successor == before) {
+            change.result().complete(before);
+        } else {
+            byte[] wanted = ClusterStateCodec.encode(successor);
+            states.paxos().propose(before, successor, chosen -> {
+                states.chosen(chosen);
+                if (chosen != null && Arrays.equals(ClusterStateCodec.encode(chosen), wanted)) {
+                    change.result().complete(chosen);
+                } else {
+                    again(change);
+                }
+            });
+        }
+    }
+
+    private void again(Change change) {
+        if (context.runtime().nanoTime() >= change.deadlineNanos()) {
+            change.result()
+                    .completeExceptionally(new IllegalStateException(
+                            "no majority of " + states.present().voters() + " has agreed within "
+                                    + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
+                                    + " s, or another change is running; if the vote had begun,"
+                                    + " the change may still take effect when a majority is back: see members()"));
+            return;
+        }
+        // Two nodes that propose at the same time must not do so again and again.
+        context.runtime().schedule(AGAIN_NANOS + random.nextLong(AGAIN_NANOS), () -> onLane(() -> attempt(change)));
+    }
+}

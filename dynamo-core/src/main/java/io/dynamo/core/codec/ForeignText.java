@@ -1,0 +1,21 @@
+package io.dynamo.core.codec;
+
+import java.util.regex.Pattern;
+
+/**
+ * Makes text that another process has sent safe for log lines and health reports: no line breaks or other invisible
+ * characters, and no more than 500 characters.
+ */
+public final class ForeignText {
+
+    private static final int CHARS_MAX = 500;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private ForeignText() {}
+
+    /** Returns the text, shortened, with a question mark for each invisible character. */
+    public static String shown(String text) {
+        String start = text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "...";
+        return INVISIBLE.matcher(start).replaceAll("?");
+    }
+}

@@ -1,0 +1,48 @@
+package io.dynamo.core.codec;
+
+import io.dynamo.core.wire.Envelope;
+import io.dynamo.spi.Frame;
+import org.jspecify.annotations.Nullable;
+
+/** A frame that contains the message object and encodes it only when a transport needs bytes. */
+public final class MessageFrame implements Frame {
+
+    private final Envelope envelope;
+    // Not synchronized: a race encodes twice, to the same bytes.
+    private byte @Nullable [] bytes;
+
+    /**
+     * Wraps a message.
+     *
+     * @param envelope the message with its envelope data
+     */
+    public MessageFrame(Envelope envelope) {
+        this.envelope = envelope;
+    }
+
+    /**
+     * Returns the message of a frame, decoding it if necessary.
+     *
+     * @param frame a frame from a transport
+     * @return the message with its envelope data
+     * @throws IllegalArgumentException if the bytes are malformed
+     */
+    public static Envelope open(Frame frame) {
+        return frame instanceof MessageFrame own ? own.envelope : MessageCodec.decode(frame.bytes());
+    }
+
+    @Override
+    public byte[] bytes() {
+        byte[] encoded = bytes;
+        if (encoded == null) {
+            encoded = MessageCodec.encode(envelope);
+            bytes = encoded;
+        }
+        return encoded;
+    }
+
+    @Override
+    public String toString() {
+        return envelope.from() + ": " + envelope.message();
+    }
+}

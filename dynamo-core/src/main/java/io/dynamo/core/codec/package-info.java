@@ -1,0 +1,9 @@
+/**
+ * Encodes the messages between nodes as frames. No other package uses protobuf.
+ *
+ * <p>May use {@code wire} and the packages below it. Thread: any.
+ */
+@NullMarked
+package io.dynamo.core.codec;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a memory engine survive the restart of a node in a local cluster, as a disk survives a process. Closing this
+ * wrapper leaves the engine open, but the stopped node can no longer use it.
+ */
+final class CloseShieldStorageEngine implements StorageEngine {
+
+    private final StorageEngine engine;
+    private volatile boolean isClosed;
+
+    CloseShieldStorageEngine(StorageEngine engine) {
+        this.engine = engine;
+    }
+
+    private StorageEngine open() {
+        if (isClosed) {
+            throw new StorageException("the node was stopped, and its storage is closed", null);
+        }
+        return engine;
+    }
+
+    @Override
+    public byte @Nullable [] get(KeySpace space, byte[] key) {
+        return open().get(space, key);
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
+        open().write(batch, durability, completion);
+    }
+
+    @Override
+    public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        return open().scan(space, from, to);
+    }
+
+    @Override
+    public void flush() {
+        open().flush();
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        open().checkpoint(directory);
+    }
+
+    @Override
+    public boolean isFull() {
+        return engine.isFull();
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return engine.isInMemory();
+    }
+
+    @Override
+    public Map<String, Long> statistics() {
+        return engine.statistics();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,327 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterChange;
+import io.dynamo.api.MemberChange;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.Quorums;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.RingMember;
+import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** Changes the cluster through one node. Thread: any. */
+final class EmbeddedAdmin implements ClusterAdmin {
+
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long START_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** Any client may ask for a plan, and each one costs a thread and requests to the owners. */
+    private static final int PLANS_MAX = 8;
+
+    private final NodeCore core;
+    private final AtomicInteger plans = new AtomicInteger();
+    // Fails when the node is closed: nobody would tell of the end of a change then.
+    private final CompletableFuture<Membership> closed = new CompletableFuture<>();
+
+    EmbeddedAdmin(NodeCore core) {
+        this.core = core;
+    }
+
+    @Override
+    public Membership members() {
+        return shown(core.membership().state());
+    }
+
+    @Override
+    public CompletionStage<Membership> plan(ClusterChange change) {
+        Objects.requireNonNull(change, "change");
+        core.limit().stack().check();
+        if (plans.incrementAndGet() > PLANS_MAX) {
+            plans.decrementAndGet();
+            return CompletableFuture.failedStage(new OverloadedException(
+                    "node " + core.id() + " is computing " + PLANS_MAX + " plans already: try again in a second",
+                    Duration.ofSeconds(1)));
+        }
+        // Not on the caller's thread, which may be one of the network: choosing the next owners can take seconds.
+        return unlessClosed(CompletableFuture.supplyAsync(
+                        () -> successor(core.membership().state(), change),
+                        core.runtime().callbacks())
+                .thenCompose(this::sized)
+                .whenComplete((plan, failure) -> plans.decrementAndGet()));
+    }
+
+    private CompletableFuture<Membership> sized(ClusterState next) {
+        List<Integer> moving =
+                shown(next).moves().stream().map(Move::partition).distinct().toList();
+        return core.sizes(moving)
+                .thenApplyAsync(sizes -> shown(next, sizes), core.runtime().callbacks());
+    }
+
+    @Override
+    public CompletionStage<Membership> change(ClusterChange change) {
+        Objects.requireNonNull(change, "change");
+        core.limit().stack().check();
+        CompletableFuture<Membership> ended = new CompletableFuture<>();
+        if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
+            return unlessClosed(CompletableFuture.runAsync(
+                            () -> check(join), core.runtime().callbacks())
+                    .thenCompose(possible -> {
+                        awaitStart(join.node(), any -> true, ended, state -> awaitEnd(join, state.number(), ended));
+                        return ended;
+                    }));
+        }
+        if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
+            joinThenLeave(replace, ended);
+        } else {
+            commit(state -> successor(state, change), change, ended);
+        }
+        return unlessClosed(ended);
+    }
+
+    /**
+     * Replaces a member in two steps: waits until the successor has joined, then lets the member leave. The wait is not part
+     * of the cluster state, so an abort cannot name it: any new state cancels it, unless the member has left or was removed.
+     */
+    private void joinThenLeave(MemberChange replace, CompletableFuture<Membership> ended) {
+        long asked = core.membership().state().number();
+        UnaryOperator<ClusterState> leave =
+                state -> isJoined(replace.successor(), state) ? state.leave(replace.node()) : state;
+        awaitStart(
+                replace.successor(),
+                state -> state.number() == asked || !isJoined(replace.node(), state),
+                ended,
+                state -> commit(leave, replace, ended));
+    }
+
+    private void commit(UnaryOperator<ClusterState> how, ClusterChange change, CompletableFuture<Membership> ended) {
+        var unused = core.membership().change(how).whenComplete((state, failure) -> {
+            if (failure == null) {
+                awaitEnd(change, state.number(), ended);
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** Returns whether a change replaces a member, and the others are too few for W until its successor runs. */
+    private boolean needsSuccessorFirst(MemberChange change) {
+        ClusterState state = core.membership().state();
+        List<String> next =
+                state.latest().members().stream().map(RingMember::id).toList();
+        return change.kind() == MemberChange.Kind.REPLACE
+                && next.contains(change.node())
+                && !state.present().contains(change.successor())
+                && next.size() < state.latest().partitions()
+                && new Quorums(settings(), state.latest()).all().stream().anyMatch(quorum -> quorum.w() >= next.size());
+    }
+
+    private CompletionStage<Membership> unlessClosed(CompletableFuture<Membership> answer) {
+        return answer.applyToEitherAsync(
+                closed, Function.identity(), core.runtime().callbacks());
+    }
+
+    /** Refuses a join that would be refused to the node. One that has begun is possible. */
+    private void check(MemberChange join) {
+        ClusterState state = core.membership().state();
+        ClusterState.Member member = state.member(join.node());
+        if (member == null || member.standing() == Standing.REMOVED) {
+            var unused = successor(state, join);
+        } else if (member.standing() == Standing.LEAVING) {
+            throw new IllegalArgumentException(
+                    "node " + join.node() + " is leaving: abort that, or wait until it has left");
+        }
+    }
+
+    /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
+    private void awaitStart(
+            String id,
+            Predicate<ClusterState> isWanted,
+            CompletableFuture<Membership> ended,
+            Consumer<ClusterState> started) {
+        awaitStart(id, core.runtime().nanoTime() + START_NANOS, isWanted, ended, started);
+    }
+
+    private void awaitStart(
+            String id,
+            long endNanos,
+            Predicate<ClusterState> isWanted,
+            CompletableFuture<Membership> ended,
+            Consumer<ClusterState> started) {
+        ClusterState state = core.membership().state();
+        if (core.health().problem().startsWith(ClusterState.REMOVED)) {
+            ended.completeExceptionally(unfinished("was removed"));
+        } else if (isJoined(id, state)) {
+            started.accept(state);
+        } else if (!isWanted.test(state)) {
+            ended.completeExceptionally(overtaken());
+        } else if (core.runtime().nanoTime() - endNanos > 0) {
+            ended.completeExceptionally(new CancellationException(
+                    "node " + id + " has not joined within ten minutes: open it with cluster.seeds"));
+        } else {
+            core.runtime().schedule(LOOK_NANOS, () -> awaitStart(id, endNanos, isWanted, ended, started));
+        }
+    }
+
+    /** Ends the waiting for changes. */
+    void close() {
+        closed.completeExceptionally(unfinished("is closed"));
+    }
+
+    private static CancellationException overtaken() {
+        return new CancellationException("the change was aborted, or overtaken by another one: see members()");
+    }
+
+    private static boolean isJoined(String id, ClusterState state) {
+        ClusterState.Member member = state.member(id);
+        return member != null && member.standing() == Standing.JOINED;
+    }
+
+    private IllegalStateException unfinished(String why) {
+        return new IllegalStateException(
+                "node " + core.id() + " " + why + "; the change may go on: see members() of another node");
+    }
+
+    private ClusterState successor(ClusterState state, ClusterChange change) {
+        return change instanceof StoreQuorum quorum
+                ? successor(state, quorum)
+                : successor(state, (MemberChange) change);
+    }
+
+    private ClusterState successor(ClusterState state, StoreQuorum wanted) {
+        if (!wanted.store().isEmpty()) {
+            EmbeddedNode.checkName(wanted.store());
+        }
+        Quorums.check(wanted, settings().store(wanted.store()));
+        return state.quorum(shown(state).quorum(wanted.store()), wanted);
+    }
+
+    /** Returns the next state; the present one if the change has begun before, so that a command may be repeated. */
+    private static ClusterState successor(ClusterState state, MemberChange change) {
+        ClusterState.Member member = state.member(change.node());
+        boolean isRepeated = member != null
+                && switch (change.kind()) {
+                    case LEAVE -> member.standing() != Standing.JOINED;
+                    case REPLACE ->
+                        member.standing() != Standing.JOINED && state.present().contains(change.successor());
+                    case REMOVE -> member.standing() == Standing.REMOVED;
+                    case JOIN, ABORT -> false;
+                };
+        if (isRepeated) {
+            return state;
+        }
+        return switch (change.kind()) {
+            case JOIN ->
+                state.join(new ClusterState.Member(
+                        change.node(), ClusterState.NOWHERE, change.weight(), change.zone(), Standing.JOINED));
+            case LEAVE -> state.leave(change.node());
+            case REMOVE -> state.remove(change.node());
+            case REPLACE -> state.replace(change.node(), change.successor());
+            case ABORT -> state.abort();
+        };
+    }
+
+    /** Waits until no partition moves, and all members know it. */
+    private void awaitEnd(ClusterChange change, long number, CompletableFuture<Membership> ended) {
+        if (core.health().problem().startsWith(ClusterState.REMOVED)) {
+            endWithoutThisNode(change, ended);
+        } else if (core.membership().hasSettledSince(number)) {
+            Membership now = members();
+            if (hasTakenEffect(change, now)) {
+                ended.complete(now);
+            } else {
+                ended.completeExceptionally(overtaken());
+            }
+        } else {
+            core.runtime().schedule(LOOK_NANOS, () -> awaitEnd(change, number, ended));
+        }
+    }
+
+    /** A node stops before it uses a state in which it is no member, so it knows only the one before. */
+    private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
+        ClusterState state = core.membership().state();
+        Membership last = shown(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
+        if (!isMember(core.id(), last) && hasTakenEffect(change, last)) {
+            ended.complete(last);
+        } else {
+            ended.completeExceptionally(unfinished("was removed"));
+        }
+    }
+
+    private static boolean hasTakenEffect(ClusterChange change, Membership now) {
+        if (change instanceof StoreQuorum quorum) {
+            return now.quorum(quorum.store()).equals(quorum);
+        }
+        MemberChange asked = (MemberChange) change;
+        return switch (asked.kind()) {
+            case LEAVE -> !isMember(asked.node(), now);
+            case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
+            case JOIN -> isMember(asked.node(), now);
+            case REMOVE, ABORT -> true;
+        };
+    }
+
+    private static boolean isMember(String id, Membership membership) {
+        return membership.members().stream().anyMatch(member -> member.id().equals(id));
+    }
+
+    private Membership shown(ClusterState state) {
+        return shown(state, Collections.emptyMap());
+    }
+
+    private Membership shown(ClusterState state, Map<Integer, SizeResponse> sizes) {
+        List<Member> members = state.members().stream()
+                .filter(member -> member.standing() != Standing.REMOVED)
+                .map(this::shown)
+                .toList();
+        Phase phase = switch (state.phase()) {
+            case STABLE -> Phase.STABLE;
+            case COPYING -> Phase.COPYING;
+            case SWITCHING -> Phase.SWITCHING;
+        };
+        return new Membership(
+                state.number(),
+                phase,
+                members,
+                state.owners() == state.latest()
+                        ? List.of()
+                        : new Moves(settings(), state.owners(), state.latest()).sized(sizes),
+                new Quorums(settings(), state.readers()).all());
+    }
+
+    private Member shown(ClusterState.Member member) {
+        Peer peer = core.membership().peer(member.id());
+        int copying = peer == null
+                ? 0
+                : peer.isSelf()
+                        ? core.view()
+                                .recovery()
+                                .map(RecoveryProgress::partitions)
+                                .orElse(0)
+                        : peer.copying();
+        String address = member.isExpected() ? "" : member.address().toString();
+        return new Member(member.id(), address, member.zone(), member.standing() == Standing.LEAVING, copying);
+    }
+
+    private NodeSettings settings() {
+        return core.context().settings();
+    }
+}

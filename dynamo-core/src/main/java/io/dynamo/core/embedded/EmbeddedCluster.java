@@ -1,0 +1,300 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Health;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.MemberChange;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.NodeSettings.Member;
+import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.storage.MemoryStorageProvider;
+import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.spi.StorageEngine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Runs a whole cluster in one JVM. All transports are bound before the first node starts, so that each node knows the
+ * addresses of the others. Thread: any.
+ */
+final class EmbeddedCluster implements LocalCluster {
+
+    private static final int NODES_MAX = 26;
+    private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
+    private static final Duration READY_LIMIT = Duration.ofSeconds(10);
+
+    private final DynamoConfig config;
+    private final InProcessNetwork network = new InProcessNetwork();
+    private final List<Member> members = new CopyOnWriteArrayList<>();
+    private final Map<String, StorageEngine> memories = new TreeMap<>();
+    private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
+    private final Set<String> removed = new ConcurrentSkipListSet<>();
+
+    private EmbeddedCluster(DynamoConfig config) {
+        this.config = config;
+    }
+
+    static EmbeddedCluster open(int nodes, DynamoConfig config) {
+        if (nodes < 1 || nodes > NODES_MAX) {
+            throw new IllegalArgumentException("nodes = " + nodes + "; allowed: 1 to " + NODES_MAX);
+        }
+        EmbeddedCluster cluster = new EmbeddedCluster(config);
+        try {
+            cluster.openAll(nodes);
+            return cluster;
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private void openAll(int nodes) {
+        List<NodeOpener> openers = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < nodes; i++) {
+            ids.add(String.valueOf((char) ('a' + i)));
+        }
+        for (int i = 0; i < nodes; i++) {
+            openers.add(NodeOpener.prepare(configOf(ids.get(i), ids, i), network));
+        }
+        List<BoundTransport> endpoints = new ArrayList<>();
+        try {
+            for (NodeOpener opener : openers) {
+                BoundTransport endpoint = opener.bind();
+                endpoints.add(endpoint);
+                members.add(new Member(opener.settings().nodeId(), endpoint.address(), 1, ""));
+            }
+            for (int i = 0; i < nodes; i++) {
+                start(openers.get(i), endpoints.get(i));
+            }
+        } catch (RuntimeException | Error e) {
+            // Also those whose node was not opened yet.
+            endpoints.forEach(endpoint -> endpoint.transport().close());
+            throw e;
+        }
+        running.values().forEach(this::awaitReady);
+    }
+
+    private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint) {
+        return start(opener, endpoint, withMembers(opener.settings()));
+    }
+
+    private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint, NodeSettings settings) {
+        String id = opener.settings().nodeId();
+        opener.use(() -> storage(id, opener));
+        EmbeddedNode node = opener.open(endpoint, settings);
+        running.put(id, node);
+        return node;
+    }
+
+    /** Opens the storage of a node, or returns what it has kept in memory. */
+    private StorageEngine storage(String id, NodeOpener opener) {
+        StorageEngine kept = memories.get(id);
+        StorageEngine engine = kept != null ? kept : opener.openEngine();
+        if (!engine.isInMemory()) {
+            return engine;
+        }
+        memories.put(id, engine);
+        return new CloseShieldStorageEngine(engine);
+    }
+
+    /** Returns the settings with the addresses that were bound. */
+    private NodeSettings withMembers(NodeSettings settings) {
+        return settings.with(settings.cluster().with(members));
+    }
+
+    /** Returns the configuration of one node: its own id, port and directory, and everything else shared. */
+    private DynamoConfig configOf(String id, List<String> ids, int number) {
+        DynamoConfig own = config.with("node.id", id);
+        for (int i = 0; i < ids.size(); i++) {
+            own = own.with("cluster.members." + i + ".id", ids.get(i))
+                    .with("cluster.members." + i + ".host", "127.0.0.1")
+                    // A placeholder if the port is not known yet; the bound address replaces it.
+                    .with("cluster.members." + i + ".port", Math.max(i + 1, portOf(i)));
+        }
+        String port = "transport." + transport() + ".port";
+        String path = "storage." + config.get("storage.engine").orElse("memory") + ".path";
+        own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number));
+        return isInMemory()
+                ? withMemory(own, Math.max(ids.size(), number + 1))
+                : own.with(path, config.get(path).orElse("data") + "/" + id);
+    }
+
+    /** All nodes are in one heap. */
+    private static DynamoConfig withMemory(DynamoConfig own, int nodes) {
+        String max = "storage.memory.max-bytes";
+        return own.get(max).isPresent() ? own : own.with(max, MemoryStorageProvider.defaultOfEach(nodes));
+    }
+
+    /**
+     * Returns the port of a node once it is bound. Before that: the configured first port plus its number, or 0 for
+     * any.
+     */
+    private int portOf(int number) {
+        if (number < members.size()) {
+            return members.get(number).address().port();
+        }
+        int first = firstPort().orElse(0);
+        return first == 0 ? 0 : first + number;
+    }
+
+    /** Returns the configured port; empty if it is not a number, which the check of the configuration reports later. */
+    private OptionalInt firstPort() {
+        String port = "transport." + transport() + ".port";
+        try {
+            return OptionalInt.of(Integer.parseInt(config.get(port).orElse("0")));
+        } catch (NumberFormatException e) {
+            return OptionalInt.empty();
+        }
+    }
+
+    private boolean isInMemory() {
+        return config.get("storage.engine").orElse("memory").equals("memory");
+    }
+
+    private String transport() {
+        return config.get("transport.type").orElse("in-process");
+    }
+
+    private boolean isInProcess() {
+        return transport().equals("in-process");
+    }
+
+    @Override
+    public DynamoNode node(String id) {
+        Objects.requireNonNull(id, "id");
+        String name = present(id);
+        EmbeddedNode node = running.get(name);
+        if (node == null) {
+            throw new IllegalStateException("node " + name + " is killed; restart it first");
+        }
+        return node;
+    }
+
+    @Override
+    public List<DynamoNode> nodes() {
+        return List.copyOf(running.values());
+    }
+
+    @Override
+    public void kill(String id) {
+        Objects.requireNonNull(id, "id");
+        EmbeddedNode node = running.get(known(id));
+        if (node != null) {
+            node.kill();
+            // Only now: kill() throws on the node's own threads, and the node then runs on.
+            running.remove(node.id(), node);
+        }
+    }
+
+    @Override
+    public DynamoNode restart(String id) {
+        Objects.requireNonNull(id, "id");
+        String name = present(id);
+        if (running.containsKey(name)) {
+            throw new IllegalStateException("node " + name + " is running; kill it first");
+        }
+        List<String> ids = members.stream().map(Member::id).toList();
+        NodeOpener opener = NodeOpener.prepare(configOf(name, ids, ids.indexOf(name)), network);
+        EmbeddedNode node = start(opener, opener.bind());
+        awaitReady(node);
+        return node;
+    }
+
+    /**
+     * Waits until a node is ready. It cannot be while other nodes of this cluster are stopped: then it waits until the
+     * node serves, and not for others if none runs.
+     */
+    private void awaitReady(EmbeddedNode node) {
+        int present = members.size() - removed.size();
+        if (running.size() == present) {
+            Readiness.await(node, node.runtime(), READY_LIMIT, Health::ready);
+            return;
+        }
+        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == 1 ? 0 : present - 1);
+    }
+
+    private String present(String id) {
+        String name = known(id);
+        if (removed.contains(name)) {
+            throw new IllegalStateException("node " + name + " was removed; add() starts a new one, with another id");
+        }
+        return name;
+    }
+
+    private String known(String id) {
+        String name = id.toLowerCase(Locale.ROOT);
+        if (members.stream().noneMatch(member -> member.id().equals(name))) {
+            throw new IllegalArgumentException("no node '" + id + "'; known nodes: "
+                    + members.stream().map(Member::id).toList());
+        }
+        return name;
+    }
+
+    @Override
+    public DynamoNode add() {
+        if (members.size() == NODES_MAX) {
+            throw new IllegalStateException("the cluster has had " + NODES_MAX + " nodes; that is the most");
+        }
+        if (running.isEmpty()) {
+            throw new IllegalStateException("all nodes are killed; restart one that the new node can ask");
+        }
+        int number = members.size();
+        String id = String.valueOf((char) ('a' + number));
+        // With seeds, another transport would be the default.
+        DynamoConfig own = configOf(id, List.of(), number).with("transport.type", transport());
+        int seeds = 0;
+        for (EmbeddedNode node : running.values()) {
+            Member seed = members.get(node.id().charAt(0) - 'a');
+            own = own.with("cluster.seeds." + seeds++, seed.address());
+        }
+        NodeOpener opener = NodeOpener.prepare(own, network);
+        BoundTransport endpoint = opener.bind();
+        members.add(new Member(id, endpoint.address(), 1, ""));
+        EmbeddedNode node = start(opener, endpoint, opener.settings());
+        Readiness.awaitAllLinks(node, node.runtime(), READY_LIMIT);
+        return node;
+    }
+
+    @Override
+    public void remove(String id) {
+        String name = known(Objects.requireNonNull(id, "id"));
+        boolean isRunning = running.containsKey(name);
+        EmbeddedNode other = running.values().stream()
+                .filter(node -> !node.id().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("node " + name + " is the last one"));
+        try {
+            other.runtime()
+                    .await(
+                            other.admin().change(isRunning ? MemberChange.leave(name) : MemberChange.remove(name)),
+                            CHANGE_LIMIT.toNanos());
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("interrupted while node " + name + " was leaving; it goes on", e);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "node " + name + " has not left within " + CHANGE_LIMIT + "; it goes on", e);
+        }
+        removed.add(name);
+        kill(name);
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(EmbeddedNode::close);
+        running.clear();
+        memories.values().forEach(StorageEngine::close);
+    }
+}

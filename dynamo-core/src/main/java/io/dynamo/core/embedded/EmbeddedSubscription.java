@@ -1,0 +1,50 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.EventSubscription;
+import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.core.events.EventQueue;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.StoredKey;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/** Connects a listener with its node. Thread: any. */
+final class EmbeddedSubscription implements EventSubscription {
+
+    private final NodeCore core;
+    private final EventQueue queue;
+
+    EmbeddedSubscription(NodeCore core, EventQueue queue) {
+        this.core = core;
+        this.queue = queue;
+    }
+
+    /** The first event is read on the key's lane, so that none that follows is older. */
+    @Override
+    public void watch(String store, String key) {
+        Objects.requireNonNull(store, "store");
+        Objects.requireNonNull(key, "key");
+        StoredKey placed = place(store, key);
+        queue.watch(placed.toString(), placed.bytes());
+        var unused = core.read(placed.partition(), data -> {
+            queue.tell((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
+            return placed;
+        });
+    }
+
+    @Override
+    public void unwatch(String store, String key) {
+        Objects.requireNonNull(store, "store");
+        Objects.requireNonNull(key, "key");
+        queue.unwatch(place(store, key).toString());
+    }
+
+    private StoredKey place(String store, String key) {
+        return StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.partitions());
+    }
+
+    @Override
+    public void close() {
+        queue.close();
+    }
+}

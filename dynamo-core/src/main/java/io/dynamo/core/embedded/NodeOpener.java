@@ -1,0 +1,279 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.ConfigException;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.Plugins;
+import io.dynamo.api.StorageFailedException;
+import io.dynamo.core.config.LoadedConfig;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.PluginSelection;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.node.NodeContext;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.runtime.SystemRuntime;
+import io.dynamo.core.storage.MemoryStorageProvider;
+import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.NodeRuntime;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.StorageProvider;
+import io.dynamo.spi.Transport;
+import io.dynamo.spi.TransportProvider;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a node from its configuration. It checks all settings first, including those of plug-ins, then opens transport,
+ * storage and node. If a step fails, it closes what is open.
+ *
+ * <p>Thread: one only.
+ */
+final class NodeOpener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeOpener.class);
+    private static final String IN_PROCESS = "in-process";
+
+    /** Several lanes for each processor, so that a busy one delays only a few keys. */
+    private static final int LANES_PER_CORE = 8;
+
+    /** The longest time for the two small synced writes with which a node starts. */
+    private static final Duration START_LIMIT = Duration.ofMinutes(1);
+
+    private final NodeSettings settings;
+    private final SystemRuntime runtime;
+    private final StorageProvider.Opener storage;
+    private final Durability defaultDurability;
+    private final Transport transport;
+    private Supplier<StorageEngine> engines = this::openEngine;
+
+    private NodeOpener(
+            NodeSettings settings,
+            SystemRuntime runtime,
+            StorageProvider.Opener storage,
+            Durability defaultDurability,
+            Transport transport) {
+        this.settings = settings;
+        this.runtime = runtime;
+        this.storage = storage;
+        this.defaultDurability = defaultDurability;
+        this.transport = transport;
+    }
+
+    /**
+     * Checks a configuration, and creates the plug-ins that it names. Opens nothing yet.
+     *
+     * @throws ConfigException with a list of all problems
+     */
+    static NodeOpener prepare(DynamoConfig config, InProcessNetwork network) {
+        return prepare(config, network, true);
+    }
+
+    /** Does the same for a node that is the only one of its cluster in this process. */
+    static NodeOpener prepareAlone(DynamoConfig config) {
+        return prepare(config, new InProcessNetwork(), false);
+    }
+
+    private static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, boolean sharesProcess) {
+        LoadedConfig read = SettingsReader.read(config);
+        List<String> problems = new ArrayList<>();
+        SystemRuntime runtime = new SystemRuntime(read.node().nodeId());
+        Optional<StorageProvider> engine = storageProvider(read.storage(), problems);
+        StorageProvider.Opener opener =
+                engine.map(found -> found.configure(read.storage().config())).orElse(null);
+        Transport transport = transport(read, network, runtime, problems);
+        if (read.node().cluster().isShared()) {
+            refuseAmongSeveral(config, read, transport, sharesProcess, problems);
+        }
+        problems.addAll(read.storage().config().problems());
+        problems.addAll(read.transport().config().problems());
+        NodeSettings settings = read.require(problems);
+        if (opener == null || transport == null) {
+            throw new IllegalStateException("a storage or transport plug-in reported no problem, but created nothing");
+        }
+        return new NodeOpener(settings, runtime, opener, engine.orElseThrow().defaultDurability(), transport);
+    }
+
+    /** Reports settings that are valid for a single node, but would prevent all communication with other members. */
+    static void refuseAmongSeveral(
+            DynamoConfig config,
+            LoadedConfig read,
+            @Nullable Transport transport,
+            boolean sharesProcess,
+            List<String> problems) {
+        String chosenBy = read.transport().chosenBy();
+        if (read.transport().name().equals(IN_PROCESS) && !sharesProcess) {
+            problems.add(chosenBy + "; allowed for one of several members: a transport that leaves the process, for"
+                    + " example grpc; DynamoNode.local opens several nodes in one process");
+        }
+        long recordBytesMax = read.node().limits().recordBytesMax();
+        List<Address> seeds = read.node().cluster().seeds();
+        Address own = self(read.node()).address();
+        if (own.isLoopback() && !seeds.isEmpty() && seeds.stream().noneMatch(Address::isLoopback)) {
+            problems.add("transport." + read.transport().name() + ".host = " + own.host()
+                    + "; allowed with cluster.seeds on other machines: an address at which they reach this node");
+        }
+        if (transport != null && recordBytesMax > transport.queueBytesMax()) {
+            problems.add(SettingsReader.shown(config, "limits.record") + "; allowed: at most "
+                    + transport.queueBytesMax() + " bytes, all that may wait for one node with " + chosenBy);
+        }
+    }
+
+    private static Optional<StorageProvider> storageProvider(PluginSelection selection, List<String> problems) {
+        List<StorageProvider> all = Stream.concat(
+                        Stream.of(new MemoryStorageProvider()), Plugins.load(StorageProvider.class))
+                .toList();
+        Optional<StorageProvider> found = all.stream()
+                .filter(provider -> provider.name().equals(selection.name()))
+                .findFirst();
+        if (found.isEmpty()) {
+            problems.add(selection.notFound(
+                            all.stream().map(StorageProvider::name).distinct().toList())
+                    + Plugins.ignored(StorageProvider.class));
+        }
+        return found;
+    }
+
+    private static @Nullable Transport transport(
+            LoadedConfig read, InProcessNetwork network, NodeRuntime runtime, List<String> problems) {
+        PluginSelection selection = read.transport();
+        NodeSettings node = read.node();
+        if (selection.name().equals(IN_PROCESS)) {
+            return network.transport(self(node).address(), runtime);
+        }
+        List<TransportProvider> all = Plugins.load(TransportProvider.class).toList();
+        for (TransportProvider provider : all) {
+            if (provider.name().equals(selection.name())) {
+                return provider.create(
+                        selection.config(),
+                        new TransportProvider.Identity(node.cluster().name(), node.nodeId()));
+            }
+        }
+        problems.add(selection.notFound(
+                        Stream.concat(Stream.of(IN_PROCESS), all.stream().map(TransportProvider::name))
+                                .toList())
+                + Plugins.ignored(TransportProvider.class));
+        return null;
+    }
+
+    private static NodeSettings.Member self(NodeSettings node) {
+        return node.cluster().members().stream()
+                .filter(member -> member.id().equals(node.nodeId()))
+                .findFirst()
+                .orElse(node.cluster().members().get(0));
+    }
+
+    NodeSettings settings() {
+        return settings;
+    }
+
+    /** Makes {@link #open} get its engine here instead of opening one. */
+    void use(Supplier<StorageEngine> engine) {
+        engines = engine;
+    }
+
+    /** Opens the storage engine. */
+    StorageEngine openEngine() {
+        try {
+            return storage.open();
+        } catch (StorageException e) {
+            throw new StorageFailedException(
+                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), Outcome.NOT_APPLIED, e);
+        }
+    }
+
+    /** Binds the transport. */
+    BoundTransport bind() {
+        return new BoundTransport(transport);
+    }
+
+    /**
+     * Opens storage and node.
+     *
+     * @param endpoint the started transport
+     * @param effective the settings to use; their members may differ from the configuration
+     */
+    EmbeddedNode open(BoundTransport endpoint, NodeSettings effective) {
+        StorageEngine engine;
+        try {
+            engine = engines.get();
+        } catch (RuntimeException | Error e) {
+            release(endpoint, null);
+            throw e;
+        }
+        ConfigWarnings.of(effective, endpoint.address(), engine.isInMemory())
+                .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
+        try {
+            int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
+            CompletableFuture<NodeCore> started = NodeCore.start(new NodeContext(
+                    withBoundAddress(effective, endpoint.address()),
+                    new NodeContext.Host(runtime, false, lanes),
+                    new NodeContext.Storage(engine, defaultDurability),
+                    endpoint));
+            NodeCore core = runtime.await(started, START_LIMIT.toNanos());
+            runtime.onBroken(core::broken);
+            EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));
+            endpoint.transport().serve(node.clientService());
+            return node;
+        } catch (InterruptedException e) {
+            release(endpoint, engine);
+            throw new IllegalStateException("interrupted while node " + settings.nodeId() + " was opening", e);
+        } catch (TimeoutException e) {
+            String why = silence(endpoint, engine);
+            release(endpoint, engine);
+            throw new StorageFailedException(
+                    "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s",
+                    Outcome.NOT_APPLIED,
+                    e);
+        } catch (StorageException e) {
+            release(endpoint, engine);
+            throw new StorageFailedException(
+                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), Outcome.NOT_APPLIED, e);
+        } catch (RuntimeException | Error e) {
+            release(endpoint, engine);
+            throw e;
+        }
+    }
+
+    /** Returns what a node has waited for that did not start in time. */
+    private String silence(BoundTransport endpoint, StorageEngine engine) {
+        List<Address> seeds = settings.cluster().seeds();
+        if (seeds.isEmpty() || StoredClusterState.isThere(engine)) {
+            return "its storage did not answer";
+        }
+        String problem = endpoint.transport().problem(seeds.get(0));
+        return "none of " + seeds + " (cluster.seeds) let it join" + (problem.isEmpty() ? "" : ", " + problem + ",");
+    }
+
+    /** A node without other members is reached at the address that was bound, unless it names a port of its own. */
+    private static NodeSettings withBoundAddress(NodeSettings settings, Address bound) {
+        List<NodeSettings.Member> members = settings.cluster().members();
+        if (members.size() > 1 || members.get(0).address().port() != 0) {
+            return settings;
+        }
+        NodeSettings.Member self = members.get(0);
+        return settings.with(settings.cluster()
+                .with(List.of(new NodeSettings.Member(self.id(), bound, self.weight(), self.zone()))));
+    }
+
+    private void release(BoundTransport endpoint, @Nullable StorageEngine engine) {
+        endpoint.transport().close();
+        if (engine != null) {
+            engine.close();
+        }
+        runtime.close();
+    }
+}

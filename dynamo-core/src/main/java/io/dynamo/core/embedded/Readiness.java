@@ -1,0 +1,113 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.Health;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.StorageFailedException;
+import io.dynamo.core.client.CallerTimeout;
+import io.dynamo.spi.NodeRuntime;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits until a new node can reach a quorum, and one other member has accepted its handshake. A node that lost its data
+ * must not serve reads before another member could tell it so.
+ *
+ * <p>After the time limit the node serves anyway, as the first node of a stopped cluster finds no other. It fails only
+ * if the cluster refused it, for example because another node with its id may still run.
+ *
+ * <p>The node may serve long before it is ready, which means that the next node may be stopped. That is logged when it
+ * happens.
+ */
+public final class Readiness {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long CHECK_READY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private Readiness() {}
+
+    /**
+     * Waits until the node can serve, or the time limit has passed.
+     *
+     * @param others the number of other members; 0 if none of them can answer
+     * @throws StorageFailedException if the cluster refused the node
+     */
+    public static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, int others) {
+        await(node, runtime, limit, health -> health.serving() && isLinked(health, others));
+    }
+
+    /**
+     * Waits until a node that joins has a link to every member. Without a link to an owner, it would take the "not found" of
+     * another node for an answer.
+     */
+    static void awaitAllLinks(EmbeddedNode node, NodeRuntime runtime, Duration limit) {
+        await(
+                node,
+                runtime,
+                limit,
+                health -> health.serving() && health.missing().isEmpty());
+    }
+
+    /** Does the same, but waits until a condition holds. */
+    static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough) {
+        CompletableFuture<Health> decided = new CompletableFuture<>();
+        check(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);
+        Health health;
+        try {
+            health = runtime.await(decided, CallerTimeout.beyond(limit.toNanos()));
+        } catch (TimeoutException e) {
+            health = node.health();
+        } catch (InterruptedException e) {
+            node.close();
+            throw new IllegalStateException("interrupted while node " + node.id() + " was opening", e);
+        }
+        if (!health.live() || node.isTaken()) {
+            node.close();
+            throw new StorageFailedException(
+                    "node " + node.id() + " was refused: " + health.problem(), Outcome.NOT_APPLIED, null);
+        }
+        if (health.ready()) {
+            LOG.info("node {}: open and ready: the next node may be stopped", node.id());
+            return;
+        }
+        if (enough.test(health)) {
+            LOG.info("node {}: open and serving, but not ready yet: {}", node.id(), health.problem());
+        } else {
+            LOG.warn("node {}: open, but not ready: {}", node.id(), health.problem());
+        }
+        logWhenReady(node, runtime);
+    }
+
+    private static void check(
+            EmbeddedNode node,
+            NodeRuntime runtime,
+            long deadlineNanos,
+            Predicate<Health> enough,
+            CompletableFuture<Health> decided) {
+        Health health = node.health();
+        if (enough.test(health) || !health.live() || runtime.nanoTime() >= deadlineNanos) {
+            decided.complete(health);
+        } else {
+            runtime.schedule(CHECK_NANOS, () -> check(node, runtime, deadlineNanos, enough, decided));
+        }
+    }
+
+    /** Logs once that the node is ready. The runtime cancels this when the node is closed. */
+    private static void logWhenReady(EmbeddedNode node, NodeRuntime runtime) {
+        if (node.health().ready()) {
+            LOG.info("node {}: ready: the next node may be stopped", node.id());
+        } else {
+            runtime.schedule(CHECK_READY_NANOS, () -> logWhenReady(node, runtime));
+        }
+    }
+
+    /** Returns whether another member has accepted the node, or there is none. */
+    private static boolean isLinked(Health health, int others) {
+        return others == 0 || health.missing().size() < others;
+    }
+}

@@ -1,0 +1,62 @@
+package io.dynamo.core.link;
+
+import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.NodeEvent.MemberChanged;
+import io.dynamo.core.events.EventSink;
+import java.util.Collection;
+import java.util.function.Consumer;
+
+/**
+ * Suspects members that do not answer requests and probes (Dynamo §4.8.3). Each node decides for itself, from its own
+ * requests, and tells no other node. A suspected member is asked last, but never excluded.
+ *
+ * <p>Thread: one round at a time.
+ */
+public final class FailureDetector {
+
+    private final EventSink events;
+    private final DetectorState.DetectorLimits limits;
+    private final Consumer<PeerLink> prober;
+
+    public FailureDetector(DetectorState.DetectorLimits limits, EventSink events, Consumer<PeerLink> prober) {
+        this.events = events;
+        this.limits = limits;
+        this.prober = prober;
+    }
+
+    /** Updates the state of all members. */
+    public void judge(Collection<PeerLink> links, long nowNanos) {
+        for (PeerLink link : links) {
+            if (!link.isSelf()) {
+                judge(link, nowNanos);
+            }
+        }
+    }
+
+    /** Restarts all waits after a pause of this node: answers it missed say nothing about others (traps T29). */
+    public void overslept(Collection<PeerLink> links, long nowNanos) {
+        for (PeerLink link : links) {
+            link.responses().forgive(nowNanos);
+        }
+    }
+
+    private void judge(PeerLink link, long nowNanos) {
+        DetectorState before = link.state();
+        DetectorState next = before.next(link.observations(nowNanos), limits);
+        if (next == before) {
+            return;
+        }
+        if (next.state() == State.SUSPECTED && before.state() == State.UP) {
+            link.responses().listen();
+        }
+        link.setState(next);
+        if (next.state() != before.state()) {
+            events.tell(
+                    MemberChanged.class,
+                    (node, at) -> new MemberChanged(node, at, link.id(), before.state(), next.state(), next.why()));
+        }
+        if (next.probes() > before.probes()) {
+            prober.accept(link);
+        }
+    }
+}

@@ -1,0 +1,473 @@
+package io.dynamo.core.link;
+
+import io.dynamo.api.MemberStatus;
+import io.dynamo.api.MemberStatus.State;
+import io.dynamo.core.codec.ChunkedMessage;
+import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.core.wire.Message;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Transport;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The link to one member: its session, latency and state. Thread: any. Latency estimates may lose an update in a race,
+ * which is harmless.
+ */
+public final class PeerLink implements Peer {
+    /** A link ends after three heartbeats without an answer, and one round of 200 ms. */
+    public static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_200);
+
+    /** The sender's part of every frame. */
+    public interface Sender {
+        String id();
+
+        long placement();
+
+        Transport transport();
+    }
+
+    private static final byte[] NONE = {};
+
+    /**
+     * The member's incarnation as of the latest handshake.
+     *
+     * @param session the incarnation's session; 0 without a link
+     * @param heard the highest number of its heartbeats received
+     */
+    private record Incarnation(long session, long heard) {
+        static final Incarnation NONE = new Incarnation(0, 0);
+    }
+
+    private static final long OVERDUE_MIN_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final Sender sender;
+    private final String id;
+    private volatile Address address;
+    // The address in the cluster state. The member itself may have told a later one.
+    private volatile Address stated;
+    private final boolean isSelf;
+    private final AtomicReference<Incarnation> incarnation = new AtomicReference<>(Incarnation.NONE);
+    private volatile long heardNanos;
+    private volatile boolean hasAcceptedUs;
+    // The member knows another data directory of this node, which may still be in use.
+    private volatile boolean isTaken;
+    // Its directory is stored, or being written.
+    private volatile boolean isStored;
+    private byte[] directory = NONE;
+    private final AtomicInteger copy = new AtomicInteger();
+    // Whether this incarnation of the member runs on an old copy.
+    private boolean isRolledBack;
+    // The session with which the purge progress was compared.
+    private long comparedSession;
+    private long answeredHeartbeat;
+    // Another process that sends heartbeats with the member's id: since when, and whether that was told.
+    private long otherSession;
+    private long otherSinceNanos;
+    private boolean isOtherTold;
+    private boolean isReplyPending;
+    private volatile String problem = "no answer to the handshake yet";
+    private volatile Handshake.Background background = Handshake.Background.NONE;
+    private volatile boolean isCatchingUp = true;
+    private volatile boolean isRemoved;
+    private volatile int copying;
+    // The number of the member's cluster state, as of its latest heartbeat.
+    private volatile long clusterState;
+    private volatile long placement;
+    private volatile long smoothedNanos;
+    private volatile long deviationNanos;
+    private final ResponseTracker responses = new ResponseTracker();
+    // Set by the failure detector, read by the lanes.
+    private volatile DetectorState state = DetectorState.unknown(0);
+
+    PeerLink(Sender sender, String id, Address address) {
+        this.sender = sender;
+        this.id = id;
+        this.address = address;
+        this.stated = address;
+        this.isSelf = id.equals(sender.id());
+    }
+
+    /** Follows what the cluster state says of the member. */
+    void follow(ClusterState.Member member) {
+        if (!stated.equals(member.address())) {
+            stated = member.address();
+            address = stated;
+        }
+        isRemoved = member.standing() == ClusterState.Standing.REMOVED;
+    }
+
+    /**
+     * Follows a member to the address that it tells.
+     *
+     * @return false if a member with its id still has a link at the known address
+     */
+    public boolean follow(Handshake handshake) {
+        Address told = told(handshake);
+        if (!told.equals(address) && isLinked() && session() != handshake.session()) {
+            return false;
+        }
+        address = told;
+        return true;
+    }
+
+    private Address told(Handshake handshake) {
+        Address told = handshake.address();
+        return told == null ? address : told;
+    }
+
+    /** Answers a handshake, even if this node does not follow it to its address. */
+    public void answer(Handshake handshake, HandshakeResponse response) {
+        sendTo(told(handshake), Incarnation.NONE, response);
+    }
+
+    /** Returns the address at which the member is reached. */
+    public Address address() {
+        return address;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return isRemoved;
+    }
+
+    public long clusterState() {
+        return clusterState;
+    }
+
+    /** Returns the digest of the member's placement, as of its latest heartbeat. */
+    public long placement() {
+        return placement;
+    }
+
+    public void setPlacement(long digest) {
+        placement = digest;
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public boolean isSelf() {
+        return isSelf;
+    }
+
+    @Override
+    public boolean isSuspected() {
+        return state.isSuspected();
+    }
+
+    @Override
+    public boolean isLinked() {
+        return isSelf || incarnation().session() != 0;
+    }
+
+    private Incarnation incarnation() {
+        return Objects.requireNonNull(incarnation.get());
+    }
+
+    @Override
+    public boolean send(Message message) {
+        Incarnation known = incarnation();
+        return known.session() != 0 && sendTo(address, known, message);
+    }
+
+    /** Sends without a link: for handshakes, and for rejections that ask for one. */
+    public boolean sendUnlinked(Message message) {
+        return sendTo(address, Incarnation.NONE, message);
+    }
+
+    private boolean sendTo(Address to, Incarnation receiver, Message message) {
+        if (to.equals(ClusterState.NOWHERE)) {
+            return false;
+        }
+        Envelope envelope =
+                new Envelope(sender.id(), receiver.session(), sender.placement(), receiver.heard(), message);
+        MessageFrame frame = new MessageFrame(envelope);
+        Transport transport = sender.transport();
+        int frameBytesMax = transport.maxFrameBytes();
+        // Without a limit nothing is encoded here, nor anywhere within one process.
+        if (frameBytesMax == Integer.MAX_VALUE || frame.bytes().length <= frameBytesMax) {
+            return transport.send(to, frame);
+        }
+        return send(transport, to, new ChunkedMessage(envelope, frameBytesMax));
+    }
+
+    /** Sends the chunks in order: if one is refused, the last one was not sent and the message cannot arrive. */
+    private static boolean send(Transport transport, Address to, ChunkedMessage message) {
+        for (int index = 0; index < message.count(); index++) {
+            if (!transport.send(to, message.frame(index))) {
+                return false;
+            }
+        }
+        return message.count() > 0;
+    }
+
+    @Override
+    public long overdueNanos() {
+        return smoothedNanos == 0 ? 0 : smoothedNanos + 4 * deviationNanos + OVERDUE_MIN_NANOS;
+    }
+
+    /** Estimates mean and mean deviation as TCP does (RFC 6298). */
+    @Override
+    public void answered(long elapsedNanos) {
+        long mean = smoothedNanos;
+        if (mean == 0) {
+            smoothedNanos = Math.max(1, elapsedNanos);
+            deviationNanos = elapsedNanos / 2;
+        } else {
+            long deviation = deviationNanos;
+            deviationNanos = deviation + (Math.abs(elapsedNanos - mean) - deviation) / 4;
+            smoothedNanos = Math.max(1, mean + (elapsedNanos - mean) / 8);
+        }
+    }
+
+    @Override
+    public void asked(long nowNanos) {
+        if (incarnation().session() != 0) {
+            responses.asked(nowNanos);
+        }
+    }
+
+    @Override
+    public void replied() {
+        responses.answered();
+    }
+
+    @Override
+    public void doubted() {
+        if (incarnation().session() != 0) {
+            responses.doubted();
+        }
+    }
+
+    ResponseTracker responses() {
+        return responses;
+    }
+
+    DetectorState state() {
+        return state;
+    }
+
+    public void setState(DetectorState next) {
+        state = next;
+    }
+
+    DetectorState.Observations observations(long nowNanos) {
+        return new DetectorState.Observations(
+                nowNanos,
+                isLinked(),
+                problem(),
+                responses.nanos(nowNanos),
+                responses.isDoubted(),
+                responses.hasAnswered());
+    }
+
+    /**
+     * Returns the status for applications. It follows the link at once, and the failure detector at its next round. The
+     * numbers of waiting hints are added by the node.
+     */
+    public MemberStatus status(long nowNanos) {
+        DetectorState now = state;
+        boolean isLinked = isLinked();
+        boolean isDecided = isLinked != (now.state() == State.UNREACHABLE);
+        Duration since = isDecided ? Duration.ofNanos(nowNanos - now.sinceNanos()) : Duration.ZERO;
+        State state = isSelf ? State.SELF : !isLinked ? State.UNREACHABLE : isDecided ? now.state() : State.UP;
+        return new MemberStatus(
+                id,
+                state,
+                isSelf ? Duration.ZERO : since,
+                isLinked && !now.isSuspected() ? "" : isLinked ? now.why() : problem(),
+                heardNanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nowNanos - heardNanos)),
+                Duration.ofNanos(overdueNanos()),
+                0,
+                0);
+    }
+
+    @Override
+    public String problem() {
+        if (isLinked()) {
+            return "";
+        }
+        if (address.equals(ClusterState.NOWHERE)) {
+            return "it has not started yet";
+        }
+        // Without a connection, the transport knows more than the handshake.
+        String noConnection = sender.transport().problem(address);
+        return noConnection.isEmpty() ? problem : noConnection;
+    }
+
+    public long session() {
+        return incarnation().session();
+    }
+
+    public void linked(Handshake handshake, long nowNanos) {
+        long newSession = handshake.session();
+        long heartbeat = handshake.number();
+        heardNanos = nowNanos;
+        boolean isOther = directory.length > 0 && !Arrays.equals(directory, handshake.directory());
+        boolean isOlder = handshake.state().rolledBack() && !(isRolledBack && session() == newSession);
+        if (isOther || isOlder) {
+            copy.incrementAndGet();
+        }
+        directory = handshake.directory();
+        isRolledBack = handshake.state().rolledBack();
+        background = handshake.background();
+        isCatchingUp = handshake.isCatchingUp();
+        clusterState = handshake.clusterState();
+        copying = handshake.copying();
+        hasAcceptedUs = true;
+        isTaken = false;
+        Incarnation before = incarnation();
+        boolean isNew = before.session() != newSession;
+        if (isNew) {
+            // Unanswered requests of the earlier incarnation say nothing about this one.
+            responses.answered();
+        }
+        incarnation.set(new Incarnation(newSession, isNew ? heartbeat : Math.max(before.heard(), heartbeat)));
+    }
+
+    /** Handles a heartbeat of the linked incarnation. */
+    public void heard(Handshake handshake, long nowNanos) {
+        long heartbeat = handshake.number();
+        heardNanos = nowNanos;
+        background = handshake.background();
+        isCatchingUp = handshake.isCatchingUp();
+        clusterState = handshake.clusterState();
+        copying = handshake.copying();
+        Incarnation known = incarnation();
+        // Ignore heartbeats that a later one has overtaken, and do not restore a link that was lost meanwhile.
+        if (known.session() != 0 && heartbeat > known.heard()) {
+            incarnation.compareAndSet(known, new Incarnation(known.session(), heartbeat));
+        }
+    }
+
+    @Override
+    public int copy() {
+        return copy.get();
+    }
+
+    @Override
+    public Handshake.Background background() {
+        return isLinked() ? background : Handshake.Background.NONE;
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return !isSelf && isCatchingUp;
+    }
+
+    @Override
+    public int copying() {
+        return isLinked() ? copying : 0;
+    }
+
+    /**
+     * Returns whether the purge progress was compared with this session; confined to the control lane, as are the
+     * following methods.
+     */
+    public boolean isCompared(long session) {
+        return comparedSession == session;
+    }
+
+    public void compared(long session) {
+        comparedSession = session;
+    }
+
+    public void stored(boolean isOrWillBeStored) {
+        isStored = isOrWillBeStored;
+    }
+
+    public boolean isStored() {
+        return isStored;
+    }
+
+    /** Returns whether the member is linked and runs on one of these directories. */
+    public boolean isOn(Collection<DirectoryId> directories) {
+        return !isSelf && isLinked() && directory.length > 0 && directories.contains(DirectoryId.of(directory));
+    }
+
+    /** Returns whether it has accepted this incarnation, even if the link is lost by now. */
+    public boolean hasAcceptedUs() {
+        return hasAcceptedUs;
+    }
+
+    public void taken() {
+        isTaken = true;
+    }
+
+    /** Returns whether it has refused this incarnation because this node's id may be in use by another process. */
+    public boolean isTaken() {
+        return isTaken;
+    }
+
+    /**
+     * Returns whether two processes use the member's id: another one sends heartbeats for longer than a dead one is taken
+     * for alive, and the linked one still does, too. True once for each process.
+     */
+    public boolean isDuplicated(long session, long nowNanos) {
+        if (!isLinked() || session == session()) {
+            return false;
+        }
+        if (session != otherSession) {
+            otherSession = session;
+            otherSinceNanos = nowNanos;
+            isOtherTold = false;
+        }
+        if (isOtherTold || heardNanos - otherSinceNanos <= SILENCE_NANOS) {
+            return false;
+        }
+        isOtherTold = true;
+        return true;
+    }
+
+    /** Returns whether an answer is in order: not to an earlier heartbeat than one answered before. */
+    public boolean isInOrder(long heartbeat) {
+        if (heartbeat < answeredHeartbeat) {
+            return false;
+        }
+        answeredHeartbeat = heartbeat;
+        return true;
+    }
+
+    /**
+     * Sets whether this node replied to its heartbeat with one that is not answered yet; returns the previous
+     * value.
+     */
+    public boolean replyPending(boolean isOrWas) {
+        boolean before = isReplyPending;
+        isReplyPending = isOrWas;
+        return before;
+    }
+
+    public long heardNanos() {
+        return heardNanos;
+    }
+
+    /** Ends the link. Returns false if there was none, for the same reason. */
+    public boolean refused(String reason) {
+        boolean isNew = isLinked() || !reason.equals(problem);
+        problem = reason;
+        incarnation.set(Incarnation.NONE);
+        return isNew;
+    }
+
+    @Override
+    public String toString() {
+        return id;
+    }
+}

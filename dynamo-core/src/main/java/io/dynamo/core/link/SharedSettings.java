@@ -1,0 +1,125 @@
+package io.dynamo.core.link;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.NodeSettings.StoreSettings;
+import io.dynamo.core.config.Quorums;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.Ring;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Compares the settings that must be equal on all nodes of a cluster. Pure. */
+public final class SharedSettings {
+
+    private static final List<String> SIZES = List.of("limits.key", "limits.value", "limits.record");
+
+    private static final String MEMBERS = "cluster.members.";
+
+    private SharedSettings() {}
+
+    public static List<Handshake.Setting> of(NodeSettings settings) {
+        Map<String, String> agreed = new TreeMap<>();
+        agreed.put("cluster.partitions", Integer.toString(settings.cluster().partitions()));
+        agreed.put("ring.hash", Ring.HASH);
+        for (NodeSettings.Member member : settings.cluster().members()) {
+            agreed.put(MEMBERS + member.id(), "weight " + member.weight() + ", zone '" + member.zone() + "'");
+        }
+        agreed.put("limits.key", Integer.toString(settings.limits().keyBytesMax()));
+        agreed.put("limits.value", Integer.toString(settings.limits().valueBytesMax()));
+        agreed.put("limits.record", Integer.toString(settings.limits().recordBytesMax()));
+        agreed.put("limits.siblings-max", Integer.toString(settings.limits().siblingsMax()));
+        NodeSettings.Requests requests = settings.requests();
+        agreed.put("message.lifetime", requests.messageLifetime().toString());
+        // A tombstone is purged when no session or retry can refer to the deleted value any more, on any node.
+        agreed.put("write-id.retention", requests.idTtl().toString());
+        agreed.put("session.lifetime", requests.sessionLifetime().toString());
+        put(agreed, "quorum", settings.storeDefaults());
+        settings.stores().forEach((name, store) -> put(agreed, "stores." + name, store));
+        List<Handshake.Setting> list = new ArrayList<>(agreed.size());
+        agreed.forEach((name, value) -> list.add(new Handshake.Setting(name, value)));
+        return list;
+    }
+
+    private static void put(Map<String, String> agreed, String prefix, StoreSettings store) {
+        agreed.put(prefix + ".n", Integer.toString(store.n()));
+        agreed.put(prefix + ".mode", store.mode().toString());
+        agreed.put(
+                prefix + ".durability", store.durability().map(Object::toString).orElse("the engine's default"));
+        store.expiresAfter().ifPresent(after -> agreed.put(prefix + ".expires-after", after.toString()));
+        store.writeBuffer().ifPresent(most -> agreed.put(prefix + ".unsynced-writes-max", Integer.toString(most)));
+        agreed.put(prefix + ".blind-put", store.blindPut() ? "allow" : "refuse");
+        agreed.put(
+                prefix + ".clock-truncation",
+                store.clockTruncation().map(Object::toString).orElse("off"));
+    }
+
+    /**
+     * Returns why two nodes cannot link by their settings; empty if they can.
+     *
+     * @param state the cluster state of this node
+     */
+    public static String difference(
+            NodeSettings settings, List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
+        String cluster = settings.cluster().name();
+        if (!handshake.cluster().equals(cluster)) {
+            return "cluster.name = " + cluster + " here, " + handshake.cluster() + " there";
+        }
+        if (handshake.protocol() != Handshake.PROTOCOL) {
+            return "message version " + Handshake.PROTOCOL + " here, " + handshake.protocol()
+                    + " there: update the older node";
+        }
+        if (handshake.state().isLinked()) {
+            // They were compared when the link was made, and a node keeps its settings until it stops.
+            return "";
+        }
+        boolean isFirstState = state.number() == 0 && handshake.clusterState() == 0;
+        List<String> differences =
+                isFirstState ? differences(here, handshake.settings()) : differences(here, handshake.settings(), state);
+        return differences.isEmpty() ? "" : "different configuration: " + String.join("; ", differences);
+    }
+
+    /**
+     * Returns the names and both values of settings that differ. The configured members count until the first change of
+     * the cluster, and N of a store until it was changed.
+     */
+    public static List<String> differences(
+            List<Handshake.Setting> here, List<Handshake.Setting> there, ClusterState state) {
+        List<String> changed = state.latest().quorums().stream()
+                .map(quorum -> Quorums.settingOfN(quorum.store()))
+                .toList();
+        Predicate<Handshake.Setting> counts =
+                setting -> !setting.name().startsWith(MEMBERS) && !changed.contains(setting.name());
+        return differences(
+                here.stream().filter(counts).toList(),
+                there.stream().filter(counts).toList());
+    }
+
+    private static List<String> differences(List<Handshake.Setting> here, List<Handshake.Setting> there) {
+        Map<String, String> mine = asMap(here);
+        Map<String, String> theirs = asMap(there);
+        List<String> differences = new ArrayList<>();
+        mine.forEach((name, value) -> {
+            String other = theirs.getOrDefault(name, "(not set)");
+            if (!other.equals(value)) {
+                String unit = SIZES.contains(name) ? " bytes" : "";
+                differences.add(name + " = " + value + unit + " here, " + other + unit + " there");
+            }
+        });
+        theirs.forEach((name, value) -> {
+            if (!mine.containsKey(name)) {
+                differences.add(name + " = (not set) here, " + value + " there");
+            }
+        });
+        return differences;
+    }
+
+    private static Map<String, String> asMap(List<Handshake.Setting> settings) {
+        Map<String, String> map = new TreeMap<>();
+        settings.forEach(setting -> map.put(setting.name(), setting.value()));
+        return map;
+    }
+}

@@ -1,0 +1,264 @@
+package io.dynamo.core.recovery;
+
+import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides by its data directory whether a member is accepted, and stores the directories of all members. A member with
+ * a new directory has lost its data, or a second process uses its id. It is the latter if the old directory's node can
+ * still be heard (traps T5). Nodes share what they know as a {@link DirectoryTable}.
+ *
+ * <p>Confined to the control lane, except {@link #table}.
+ */
+public final class DataDirectoryRegistry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryRegistry.class);
+    private static final byte[] MEMBERS = "members".getBytes(StandardCharsets.UTF_8);
+
+    private final Own self;
+    private final StorageEngine engine;
+    private final Consumer<Runnable> control;
+    // Entries of members that are not configured at present: they may come back.
+    private DirectoryTable absent;
+    private volatile DirectoryTable table;
+    // Whether the table has changes that are neither stored nor being written.
+    private boolean isUnwritten;
+    // The member whose new directory is being stored; one at a time, as each write contains the whole table.
+    private @Nullable String beingReplaced;
+    // When a node on each directory was last heard, whether linked or not.
+    private final Map<DirectoryId, Long> heard = new TreeMap<>();
+
+    /** This node's id and directory. */
+    public record Own(String id, DirectoryId directory) {}
+
+    /**
+     * Reads the stored directories.
+     *
+     * @param self this node's id and directory
+     * @param members the ids of all members
+     * @param engine the storage
+     * @param control runs tasks on the control lane
+     * @throws StorageException if they cannot be read
+     */
+    public DataDirectoryRegistry(Own self, Set<String> members, StorageEngine engine, Consumer<Runnable> control) {
+        this.self = self;
+        this.control = control;
+        this.engine = engine;
+        DirectoryTable stored = stored(engine);
+        this.table = stored.only(members::contains);
+        this.absent = stored.only(member -> !members.contains(member));
+    }
+
+    private static DirectoryTable stored(StorageEngine engine) {
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, MEMBERS, StoredKey.endOf(MEMBERS))) {
+            return scan.hasNext() ? DirectoryTableCodec.decode(scan.next().getValue()) : DirectoryTable.EMPTY;
+        } catch (IllegalArgumentException e) {
+            throw new StorageException("the stored data directories of the members are corrupt: " + e.getMessage(), e);
+        }
+    }
+
+    /** Adds a member, whose earlier directories may be known. */
+    public void admit(String member) {
+        table = table.merge(absent.only(member::equals));
+        absent = absent.only(id -> !id.equals(member));
+    }
+
+    /** Returns the directories that this node knows of, by itself or from others. */
+    public DirectoryTable table() {
+        return table;
+    }
+
+    /**
+     * Decides whether a member on a directory is accepted.
+     *
+     * @param nowNanos the time
+     * @param isDeaf whether this node may have missed heartbeats lately
+     * @throws StorageException if the stored directories cannot be read
+     */
+    public Judgement judge(String member, DirectoryId directory, long nowNanos, BooleanSupplier isDeaf) {
+        if (member.equals(beingReplaced)) {
+            // The disk may show the new directory before it is durable.
+            return Judgement.of(
+                    Verdict.refused("the new data directory of node " + member + " is being stored: retrying"));
+        }
+        Entry known = table.of(member);
+        if (known.isRetired(directory)) {
+            return Judgement.of(
+                    Verdict.fatal("node " + member + " was started on a data directory that has been replaced:"
+                            + " use its current directory, or an empty one"));
+        }
+        NavigableSet<DirectoryId> rivals = rivals(member, directory);
+        if (rivals.isEmpty() || known.present().contains(directory)) {
+            heard.put(directory, nowNanos);
+        }
+        if (rivals.isEmpty()) {
+            return Judgement.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
+        }
+        heard.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.SILENCE_NANOS);
+        if (isDeaf.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
+            return Judgement.of(Verdict.taken(
+                    "node " + member + " has a new data directory, but its known one may still be in use: retrying;"
+                            + " if this lasts, two processes use this node id, so stop one"));
+        }
+        return new Judgement(Verdict.DATA_LOST, rivals);
+    }
+
+    /**
+     * The decision about a member.
+     *
+     * @param verdict the answer
+     * @param replaces the old directories that must be retired before the member is accepted
+     */
+    public record Judgement(Verdict verdict, NavigableSet<DirectoryId> replaces) {
+
+        public static Judgement of(Verdict verdict) {
+            return new Judgement(verdict, Collections.emptyNavigableSet());
+        }
+
+        public boolean isOfKnownDirectory() {
+            return verdict.accepted() && replaces.isEmpty();
+        }
+    }
+
+    /**
+     * Returns other directories that this member may run on. The directory that this node has linked to itself counts
+     * before what others report: otherwise two running nodes with one id could both be refused everywhere.
+     */
+    private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
+        Entry known = table.of(member);
+        byte[] own = engine.get(KeySpace.META, directoryKey(member));
+        NavigableSet<DirectoryId> rivals = new TreeSet<>(known.present());
+        if (own != null && !known.isRetired(DirectoryId.of(own))) {
+            rivals.clear();
+            rivals.add(DirectoryId.of(own));
+        }
+        rivals.remove(directory);
+        return rivals;
+    }
+
+    /**
+     * Returns whether a member has had another directory, so that its data may be lost.
+     *
+     * @throws StorageException if the stored directories cannot be read
+     */
+    public boolean knowsAnother(String member, DirectoryId directory) {
+        return !table.of(member).retired().isEmpty()
+                || !rivals(member, directory).isEmpty();
+    }
+
+    /** Stores a member's new directory and retires the old ones, whose nodes must never be accepted again. */
+    public void replace(String member, NavigableSet<DirectoryId> old, DirectoryId directory, Runnable whenStored) {
+        if (beingReplaced != null) {
+            // Its next heartbeat tries again.
+            return;
+        }
+        beingReplaced = member;
+        DirectoryTable next = table.retire(member, old).with(member, directory);
+        WriteBatch batch = new WriteBatch()
+                .put(KeySpace.META, directoryKey(member), directory.bytes())
+                .put(KeySpace.META, MEMBERS, DirectoryTableCodec.encode(next.merge(absent)));
+        write(
+                batch,
+                failure -> control.accept(() -> {
+                    beingReplaced = null;
+                    if (failure == null) {
+                        table = table.merge(next);
+                        LOG.warn(
+                                "node {}: {} has a new data directory: accepted; it serves reads after it has"
+                                        + " recovered its data",
+                                self.id(),
+                                member);
+                        whenStored.run();
+                    } else {
+                        LOG.warn(
+                                "node {}: could not store the new data directory of {}, will try again: {}",
+                                self.id(),
+                                member,
+                                failure.getMessage());
+                    }
+                    if (isUnwritten) {
+                        store();
+                    }
+                }));
+    }
+
+    /** Adds to a batch the directory of a member that has accepted this node, and this node's own. */
+    public WriteBatch remember(WriteBatch batch, String member, DirectoryId directory) {
+        table = table.with(member, directory).with(self.id(), self.directory());
+        return withTable(batch.put(KeySpace.META, directoryKey(member), directory.bytes()));
+    }
+
+    /** Notes that the batch of {@link #remember} failed; the next write includes the table. */
+    public void notRemembered() {
+        isUnwritten = true;
+    }
+
+    /** Merges the table of another node. It is used before it is stored: after a crash gossip delivers it again. */
+    public void learn(DirectoryTable theirs) {
+        DirectoryTable before = table;
+        table = before.merge(theirs);
+        if (table != before || isUnwritten) {
+            store();
+        }
+    }
+
+    private void store() {
+        WriteBatch batch = withTable(new WriteBatch());
+        if (batch.isEmpty()) {
+            return;
+        }
+        write(batch, failure -> {
+            if (failure != null) {
+                control.accept(this::notRemembered);
+                LOG.warn(
+                        "node {}: could not store the data directories of the members, will try again: {}",
+                        self.id(),
+                        failure.getMessage());
+            }
+        });
+    }
+
+    /** Adds the table to a batch, unless the retirement of a directory is being written: this would undo it. */
+    private WriteBatch withTable(WriteBatch batch) {
+        isUnwritten = beingReplaced != null;
+        return isUnwritten ? batch : batch.put(KeySpace.META, MEMBERS, DirectoryTableCodec.encode(table.merge(absent)));
+    }
+
+    public void write(WriteBatch batch, Written done) {
+        try {
+            engine.write(batch, Durability.SYNC, done::written);
+        } catch (StorageException e) {
+            done.written(e);
+        }
+    }
+
+    /** Receives null, or the reason why the batch was not written. */
+    @FunctionalInterface
+    public interface Written {
+        void written(@Nullable StorageException failure);
+    }
+
+    private static byte[] directoryKey(String member) {
+        return ("directory/" + member).getBytes(StandardCharsets.UTF_8);
+    }
+}

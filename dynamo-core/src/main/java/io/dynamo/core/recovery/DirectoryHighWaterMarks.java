@@ -1,0 +1,151 @@
+package io.dynamo.core.recovery;
+
+import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the latest known state of each member's data directory, to recognize old copies. A member that starts on an
+ * earlier state runs on a restored copy, which it cannot see itself (traps T3).
+ *
+ * <p>Confined to the control lane.
+ */
+public final class DirectoryHighWaterMarks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryHighWaterMarks.class);
+    private static final String SEEN = "seen/";
+    private static final int ID_BYTES = 16;
+    private static final int BYTES = ID_BYTES + 3 * Long.BYTES;
+    // How often the state is stored while a member runs.
+    private static final long STORE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final StorageEngine engine;
+    private final Map<String, State> latest = new TreeMap<>();
+    private final Map<String, HighWaterMark> highWaterMarks = new TreeMap<>();
+
+    /** The latest known state: the directory, its last incarnation, and how far that had written. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a record
+    private record State(byte[] directory, long session, long startedMillis, long commits) {
+
+        boolean isOf(Handshake handshake) {
+            return Arrays.equals(directory, handshake.directory());
+        }
+
+        /** Unknown states (0) are never earlier. */
+        boolean isLaterThan(long foundMillis, long foundCommits) {
+            return foundMillis != 0
+                    && (startedMillis > foundMillis || startedMillis == foundMillis && commits > foundCommits);
+        }
+
+        byte[] bytes() {
+            return ByteBuffer.allocate(BYTES)
+                    .put(directory)
+                    .putLong(session)
+                    .putLong(startedMillis)
+                    .putLong(commits)
+                    .array();
+        }
+
+        static State parse(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            byte[] directory = new byte[ID_BYTES];
+            in.get(directory);
+            return new State(directory, in.getLong(), in.getLong(), in.getLong());
+        }
+    }
+
+    /** What was last stored of it, and when. */
+    private record HighWaterMark(long commits, long nanos) {}
+
+    public DirectoryHighWaterMarks(StorageEngine engine) {
+        this.engine = engine;
+        byte[] from = SEEN.getBytes(StandardCharsets.UTF_8);
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, from, StoredKey.endOf(from))) {
+            while (scan.hasNext()) {
+                Map.Entry<byte[], byte[]> entry = scan.next();
+                if (entry.getValue().length == BYTES) {
+                    String id = new String(entry.getKey(), StandardCharsets.UTF_8);
+                    latest.put(id.substring(SEEN.length()), State.parse(entry.getValue()));
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether a member runs on an older state of its directory than is known here. False if it does not report
+     * its state.
+     */
+    public boolean isRolledBack(String member, Handshake handshake) {
+        State known = latest.get(member);
+        StartupCheckpoint checkpoint = handshake.state().checkpoint();
+        if (known == null || !known.isOf(handshake) || known.session() == handshake.session()) {
+            return false;
+        }
+        return known.isLaterThan(checkpoint.startedMillis(), checkpoint.commits())
+                // States recorded since then are of incarnations that did not reach all members.
+                || known.startedMillis() < checkpoint.sinceMillis()
+                        && known.isLaterThan(checkpoint.untoldMillis(), checkpoint.untoldCommits());
+    }
+
+    /** Records the state that a member reports. */
+    public void update(String member, Handshake handshake, long nowNanos) {
+        State known = latest.get(member);
+        Handshake.DirectoryState state = handshake.state();
+        long startedMillis = state.startedMillis();
+        long commits = state.commits();
+        if (known != null && known.isOf(handshake) && known.session() == handshake.session()) {
+            // Heartbeats of one incarnation may overtake each other.
+            startedMillis = Math.max(known.startedMillis(), startedMillis);
+            commits = Math.max(known.commits(), commits);
+        }
+        latest.put(member, new State(handshake.directory(), handshake.session(), startedMillis, commits));
+        HighWaterMark before = highWaterMarks.get(member);
+        if (before != null && nowNanos - before.nanos() >= STORE_NANOS) {
+            storeIfChanged(member, nowNanos);
+        }
+    }
+
+    /** Adds the state of a member to a batch. */
+    public WriteBatch store(WriteBatch batch, String member, long nowNanos) {
+        State state = latest.get(member);
+        if (state == null) {
+            return batch;
+        }
+        highWaterMarks.put(member, new HighWaterMark(state.commits(), nowNanos));
+        return batch.put(KeySpace.META, (SEEN + member).getBytes(StandardCharsets.UTF_8), state.bytes());
+    }
+
+    /** Written without sync. After a power failure this node may miss that a peer was restored from a backup less than a minute old. */
+    private void storeIfChanged(String member, long nowNanos) {
+        State state = latest.get(member);
+        HighWaterMark before = highWaterMarks.get(member);
+        if (state == null || before == null || before.commits() == state.commits()) {
+            return;
+        }
+        try {
+            engine.write(store(new WriteBatch(), member, nowNanos), Durability.BUFFERED, f -> logNotStored(member, f));
+        } catch (StorageException e) {
+            logNotStored(member, e);
+        }
+    }
+
+    private static void logNotStored(String member, @Nullable StorageException failure) {
+        if (failure != null) {
+            LOG.debug("could not store the state of the data directory of {}: {}", member, failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.dynamo.core.recovery;
+
+import io.dynamo.core.datadir.PurgeProgress;
+import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out from the other members whether this node runs on an old copy of its data directory. Either a member has
+ * seen a later state, or its purge history contains numbers that this disk must have stored. In both cases the node
+ * must recover. In the second one it first deletes records that may have been purged everywhere else, and links to no
+ * member before that.
+ *
+ * <p>Confined to the control lane.
+ */
+public final class StaleDiskDetector {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
+
+    private final MembershipContext context;
+    private final RecoveryState recovery;
+    private final Supplier<BitSet> partitions;
+    private final DataDirectoryRegistry directories;
+    // Whether the node knows that it runs on an old copy; then the checkpoint is no longer sent.
+    private boolean isKnown;
+    private boolean isRemoving;
+
+    public StaleDiskDetector(
+            MembershipContext context, Supplier<BitSet> partitions, DataDirectoryRegistry directories) {
+        this.context = context;
+        this.recovery = context.callbacks().recovery();
+        this.partitions = partitions;
+        this.directories = directories;
+    }
+
+    /**
+     * Returns the state of this node's directory for a heartbeat.
+     *
+     * @param isLinked whether the receiver is linked; it knows the purge progress then
+     */
+    public Handshake.DirectoryState state(boolean isLinked) {
+        MembershipContext.Self self = context.self();
+        long startedMillis = self.incarnations().startedMillis();
+        long commits = context.engine().durableSequence();
+        return new Handshake.DirectoryState(
+                startedMillis,
+                isKnown && recovery.isStored()
+                        ? StartupCheckpoint.NOTHING
+                        : self.incarnations().checkpoint(),
+                commits,
+                recovery.wasRolledBack(),
+                isLinked,
+                isLinked ? List.of() : progress());
+    }
+
+    private List<PurgeProgress> progress() {
+        try {
+            return List.copyOf(PurgeProgress.stored(context.engine()));
+        } catch (StorageException e) {
+            LOG.warn("node {}: cannot read its purge progress, will try again: {}", id(), e.getMessage());
+            return List.of();
+        }
+    }
+
+    private String id() {
+        return context.settings().nodeId();
+    }
+
+    /** Handles the report of a member that has seen a later state; returns whether that is new. */
+    public boolean markRolledBack(String member, Verdict theirs) {
+        if (isKnown) {
+            return false;
+        }
+        isKnown = true;
+        LOG.warn(
+                "node {}: data directory was restored from an old copy, as {} reports: {}. Writes are accepted; reads"
+                        + " of a partition are served once it was compared with its other owners",
+                id(),
+                member,
+                theirs.reason());
+        recovery.markRolledBack(partitions.get());
+        directories.write(StartupCheckpoint.told(new WriteBatch()), this::logNotStored);
+        return true;
+    }
+
+    private void logNotStored(@Nullable StorageException failure) {
+        if (failure != null) {
+            LOG.warn("node {}: could not store that its data directory is an old copy: {}", id(), failure.getMessage());
+        }
+    }
+
+    /** Returns whether a heartbeat has its sender's purge progress, or need not have it. */
+    public boolean hasProgress(PeerLink member, Handshake handshake) {
+        return !handshake.state().isLinked() || member.isCompared(handshake.session());
+    }
+
+    /**
+     * Compares the purge progress of a member with this node's own disk.
+     *
+     * @return null if it may be linked, otherwise the reason
+     * @throws StorageException if the disk cannot be read at present
+     */
+    @Nullable
+    public String problem(PeerLink member, Handshake handshake) {
+        if (member.isCompared(handshake.session())) {
+            return null;
+        }
+        if (!hasProgress(member, handshake)) {
+            return "waiting for its purge progress";
+        }
+        List<PurgeProgress> missing = missingPurges(handshake.state().progress());
+        if (missing.isEmpty()) {
+            member.compared(handshake.session());
+            return null;
+        }
+        // A new directory has no purge history, and nothing to delete. An old copy may have been reported before.
+        boolean isNews = !recovery.isAfterLoss();
+        if (recovery.markRolledBackAndPause(partitions.get()) && !isRemoving) {
+            isRemoving = true;
+            if (isNews) {
+                LOG.warn(
+                        "node {}: data directory is older than the cluster's purge history ({} partitions, reported by"
+                                + " {}): deleting records that may have been purged",
+                        id(),
+                        missing.size(),
+                        member);
+            }
+            context.callbacks()
+                    .remover()
+                    .begin(missing, () -> context.callbacks().control().accept(this::removed));
+        }
+        return "node " + id() + " first takes over the cluster's purge history";
+    }
+
+    private void removed() {
+        isRemoving = false;
+        recovery.resume();
+    }
+
+    /**
+     * Returns the partitions in which this disk lacks purges that it had agreed to. If it is known to be an old copy,
+     * also those in which it lacks any vote.
+     */
+    private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
+        Map<Integer, Long> own = new TreeMap<>();
+        PurgeProgress.stored(context.engine()).forEach(one -> own.put(one.partition(), one.voted()));
+        boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK;
+        List<PurgeProgress> missing = new ArrayList<>();
+        for (PurgeProgress one : theirs) {
+            long limit = isOld ? Math.max(one.voted(), one.ordered()) : one.ordered();
+            if (own.getOrDefault(one.partition(), 0L) < limit) {
+                missing.add(one);
+            }
+        }
+        return missing;
+    }
+}

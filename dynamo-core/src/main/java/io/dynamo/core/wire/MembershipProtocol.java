@@ -1,0 +1,306 @@
+package io.dynamo.core.wire;
+
+import io.dynamo.core.datadir.PurgeProgress;
+import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.spi.Address;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The messages with which members find, watch and change each other (Dynamo §4.8). */
+public final class MembershipProtocol {
+    private MembershipProtocol() {}
+
+    /**
+     * Introduces a node to a peer, and repeats as its heartbeat.
+     *
+     * @param cluster the name of the cluster
+     * @param protocol the protocol version of the sender
+     * @param directory the identity of the sender's data directory
+     * @param session the sender's incarnation
+     * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
+     * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be told
+     *     apart
+     * @param state the state of the sender's data directory
+     * @param background the load of the sender, which limits background work on all nodes
+     * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
+     *     writes of a returned member to hand off, or no link to the receiver yet
+     * @param clusterState the number of the sender's cluster state
+     * @param copying the number of partitions whose data the sender has yet to copy
+     * @param address the address at which others reach the sender; null while only the configuration knows the members
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record Handshake(
+            String cluster,
+            int protocol,
+            byte[] directory,
+            long session,
+            List<Setting> settings,
+            long number,
+            DirectoryState state,
+            Background background,
+            boolean isCatchingUp,
+            long clusterState,
+            int copying,
+            @Nullable Address address)
+            implements Message {
+
+        /** The protocol version of this code. */
+        public static final int PROTOCOL = 10;
+
+        /**
+         * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
+         *
+         * @param startedMillis the start time of the sender's incarnation, which ends all earlier ones of this directory; 0
+         *     if unknown
+         * @param checkpoint the state that this incarnation found at startup
+         * @param commits the number of synced commits of the directory
+         * @param rolledBack whether the storage has shown an older state of itself in this incarnation
+         * @param isLinked whether the sender has a link to the receiver; {@code progress} and the settings are empty then
+         * @param progress the purge progress of each partition
+         */
+        public record DirectoryState(
+                long startedMillis,
+                StartupCheckpoint checkpoint,
+                long commits,
+                boolean rolledBack,
+                boolean isLinked,
+                List<PurgeProgress> progress) {
+
+            /**
+             * Creates the state of a directory of which only the start time is known.
+             *
+             * @param millis the start time of the incarnation
+             * @return the state
+             */
+            public static DirectoryState started(long millis) {
+                return new DirectoryState(millis, StartupCheckpoint.NOTHING, 0, false, false, List.of());
+            }
+        }
+
+        /**
+         * The load of a node and its background work.
+         *
+         * @param share the share of its full rate that background work may have on any node, derived from the latency of
+         *     the sender's requests
+         * @param isWorking whether the sender does background work now
+         */
+        public record Background(double share, boolean isWorking) {
+
+            /** No background work, at full rate. */
+            public static final Background NONE = new Background(1, false);
+        }
+
+        /**
+         * A setting that must be equal on all nodes.
+         *
+         * @param name the name of the setting
+         * @param value the value
+         */
+        public record Setting(String name, String value) {}
+    }
+
+    /**
+     * Answers a handshake with a verdict and the responder's own handshake.
+     *
+     * @param verdict whether the requester may send requests
+     * @param handshake the responder's own handshake
+     * @param answered the session in the handshake that this answers; other incarnations ignore it
+     * @param number the number of the heartbeat that this answers
+     */
+    public record HandshakeResponse(Verdict verdict, Handshake handshake, long answered, long number)
+            implements Message {
+
+        /**
+         * The decision about the node that sent the handshake.
+         *
+         * @param accepted whether it may send requests
+         * @param fatal whether it must not serve at all
+         * @param dataLost whether it must copy data from the other replicas before it answers reads, because its node id is
+         *     known with another data directory
+         * @param rolledBack whether its data directory is older than a state that members have seen
+         * @param reason why it was refused; empty if accepted
+         */
+        public record Verdict(boolean accepted, boolean fatal, boolean dataLost, boolean rolledBack, String reason) {
+
+            /** The node may send requests. */
+            public static final Verdict ACCEPTED = new Verdict(true, false, false, false, "");
+
+            /** The node may send requests, but must recover its data before it answers reads. */
+            public static final Verdict DATA_LOST = new Verdict(true, false, true, false, "");
+
+            /**
+             * Refuses a node for now; it may try again.
+             *
+             * @param reason the reason
+             * @return the verdict
+             */
+            public static Verdict refused(String reason) {
+                return new Verdict(false, false, false, false, reason);
+            }
+
+            /**
+             * Refuses a node while another process with the same id may still run on the known data directory.
+             *
+             * @param reason the reason
+             * @return the verdict
+             */
+            public static Verdict taken(String reason) {
+                return new Verdict(false, false, true, false, reason);
+            }
+
+            /**
+             * Refuses a node that has other settings and has also lost its data. The data loss counts even if other members
+             * accept the node.
+             *
+             * @param reason the difference
+             * @return the verdict
+             */
+            public static Verdict differentAndDataLost(String reason) {
+                return new Verdict(false, false, true, false, reason);
+            }
+
+            /**
+             * Refuses a node on an old copy of its data directory, until its handshake shows that it knows this.
+             *
+             * @param reason the newer state that is known
+             * @return the verdict
+             */
+            public static Verdict rolledBack(String reason) {
+                return new Verdict(false, false, false, true, reason);
+            }
+
+            /**
+             * Refuses a node for good: it must not serve.
+             *
+             * @param reason the reason
+             * @return the verdict
+             */
+            public static Verdict fatal(String reason) {
+                return new Verdict(false, true, false, false, reason);
+            }
+        }
+
+        /**
+         * Tells whether the node may send requests.
+         *
+         * @return see {@link Verdict}
+         */
+        public boolean accepted() {
+            return verdict.accepted();
+        }
+
+        /**
+         * Tells whether the node must not serve at all.
+         *
+         * @return see {@link Verdict}
+         */
+        public boolean fatal() {
+            return verdict.fatal();
+        }
+    }
+
+    /**
+     * Checks that a node works: one of its lanes runs, and its disk can be read. A heartbeat shows neither.
+     *
+     * @param request the request id, from a range apart from those of coordinators
+     * @param lane the lane that answers, modulo the number of lanes
+     * @param timeoutMicros how long the sender waits, counted from sending
+     */
+    public record ProbeRequest(long request, int lane, long timeoutMicros) implements Message.Request {}
+
+    /**
+     * Confirms that the probed node works.
+     *
+     * @param request the request id of the probe
+     */
+    public record ProbeResponse(long request) implements Message.Response {}
+
+    /**
+     * Begins a round of gossip (Dynamo §4.8.1). A receiver that knows something else answers with its {@link
+     * DirectoryTableMessage} or {@link ClusterStateMessage}.
+     *
+     * @param table the digest of what the sender knows about the data directories of all members
+     * @param clusterState the digest of the latest cluster state that the sender knows
+     */
+    public record GossipMessage(long table, long clusterState) implements Message {}
+
+    /**
+     * Tells what the sender knows about the data directories of all members.
+     *
+     * @param table the encoded table; its codec is in {@code membership}, which stores the same bytes on disk
+     * @param isAnswer whether this answers another such message; answers are not answered
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record DirectoryTableMessage(byte[] table, boolean isAnswer) implements Message {}
+
+    /**
+     * Tells the latest cluster state that the sender knows (Dynamo §4.8.1). A member that knows a later one answers with that. It
+     * also answers a {@link JoinRequest}.
+     *
+     * @param cluster the name of the cluster
+     * @param state the encoded state; empty if the receiver cannot join
+     * @param refusal why the receiver cannot join; empty if it is a member
+     * @param proof shows that the sender of a state knows the secret of the cluster
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof) implements Message {}
+
+    /**
+     * Asks a member whether the sender may join the cluster. The answer is a {@link ClusterStateMessage}.
+     *
+     * @param cluster the name of the cluster
+     * @param address the address at which others reach the sender
+     * @param weight its share of the partitions, relative to the others
+     * @param zone its zone
+     * @param settings its settings that must be equal on all nodes
+     * @param directory identifies its data directory: one that was removed does not return
+     * @param proof shows that the sender knows the secret of the cluster
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record JoinRequest(
+            String cluster,
+            Address address,
+            int weight,
+            String zone,
+            List<Handshake.Setting> settings,
+            int directory,
+            byte[] proof)
+            implements Message {}
+
+    /**
+     * Asks a voter for the successor of a cluster state.
+     *
+     * @param number the number of the successor
+     * @param round the round; higher ones win
+     * @param state the encoded successor; empty in the first phase, which only asks for a promise
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record Ballot(long number, long round, byte[] state) implements Message {
+
+        /** Returns whether this is the second phase. */
+        public boolean hasState() {
+            return state.length > 0;
+        }
+    }
+
+    /**
+     * Answers a {@link Ballot}.
+     *
+     * @param number the number of the successor
+     * @param round the round of the ballot
+     * @param hasState whether this answers the second phase
+     * @param promised the highest round that the voter has promised; more than {@code round} if it refuses
+     * @param acceptedRound the round of the successor that the voter has accepted; 0 if none
+     * @param accepted that successor, encoded
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record BallotResponse(
+            long number, long round, boolean hasState, long promised, long acceptedRound, byte[] accepted)
+            implements Message {
+
+        /** Returns whether the voter agrees. */
+        public boolean isGranted() {
+            return promised == round;
+        }
+    }
+}

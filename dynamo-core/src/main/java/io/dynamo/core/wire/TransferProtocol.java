@@ -1,0 +1,77 @@
+package io.dynamo.core.wire;
+
+import io.dynamo.core.versioning.VersionSet;
+import java.util.List;
+
+/** The messages with which a partition is measured, and copied to a new owner (Dynamo §4.9). */
+public final class TransferProtocol {
+    private TransferProtocol() {}
+
+    /**
+     * Asks an owner how much it stores of a partition, for the plan of a change.
+     *
+     * @param request the request id
+     * @param partition the partition
+     * @param timeoutMicros how long the sender waits
+     */
+    public record SizeRequest(long request, int partition, long timeoutMicros) implements Message.Request {}
+
+    /**
+     * Tells how much an owner stores of a partition.
+     *
+     * @param request the request id
+     * @param stores the stores that have records in it
+     */
+    public record SizeResponse(long request, List<StoreSize> stores) implements Message.Response {
+
+        /**
+         * The size of one store in the partition.
+         *
+         * @param store its name
+         * @param keys the number of its records, tombstones included
+         * @param bytes the size of these and their keys, without compression
+         */
+        public record StoreSize(String store, long keys, long bytes) {}
+
+        public SizeResponse {
+            stores = List.copyOf(stores);
+        }
+    }
+
+    /**
+     * Reads the next records of a store in a partition, for a new owner (Dynamo §4.9, §6.2).
+     *
+     * @param request the request id
+     * @param store the store
+     * @param partition the partition
+     * @param from the range begins with this key of the application; empty for the first range
+     * @param timeoutMicros how long the sender waits
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record RangeRequest(long request, String store, int partition, byte[] from, long timeoutMicros)
+            implements Message.Request {}
+
+    /**
+     * Returns a range of records, tombstones included.
+     *
+     * @param request the request id
+     * @param entries the records, in the order of their keys
+     * @param next the key with which the next range begins; empty if this is the last one
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record RangeResponse(long request, List<Entry> entries, byte[] next) implements Message.Response {
+
+        /**
+         * A key and its record.
+         *
+         * @param key the application's key
+         * @param set its versions, with their values
+         */
+        @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+        public record Entry(byte[] key, VersionSet set) {}
+
+        public RangeResponse {
+            entries = List.copyOf(entries);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.dynamo.core.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Transport;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A member may restart at any time, but two processes must not run with its id. */
+class PeerLinkTest {
+
+    private static final long SECOND = 1_000_000_000;
+
+    private final PeerLink link = new PeerLink(
+            new PeerLink.Sender() {
+                @Override
+                public String id() {
+                    return "a";
+                }
+
+                @Override
+                public long placement() {
+                    return 0;
+                }
+
+                @Override
+                public Transport transport() {
+                    throw new AssertionError("nothing is sent");
+                }
+            },
+            "b",
+            new Address("test", 1));
+
+    private static Handshake heartbeat(long session, long second) {
+        return new Handshake(
+                "dynamo",
+                Handshake.PROTOCOL,
+                new byte[16],
+                session,
+                List.of(),
+                second + 1,
+                Handshake.DirectoryState.started(0),
+                Handshake.Background.NONE,
+                false,
+                0,
+                0,
+                null);
+    }
+
+    @Test
+    void secondProcess_thatGoesOnBesideTheFirst_isToldOnce() {
+        link.linked(heartbeat(1, 0), 0);
+        int told = 0;
+        for (long second = 1; second < 10; second++) {
+            link.heard(heartbeat(1, second), second * SECOND);
+            told += link.isDuplicated(2, second * SECOND) ? 1 : 0;
+        }
+        assertThat(told).isEqualTo(1);
+    }
+
+    @Test
+    void restartedMember_isNoSecondProcess() {
+        link.linked(heartbeat(1, 0), 0);
+        link.heard(heartbeat(1, 1), SECOND);
+        for (long second = 1; second < 10; second++) {
+            assertThat(link.isDuplicated(2, second * SECOND)).isFalse();
+        }
+        link.linked(heartbeat(2, 10), 10 * SECOND);
+        assertThat(link.isDuplicated(2, 20 * SECOND)).isFalse();
+    }
+}

@@ -1,0 +1,94 @@
+package io.dynamo.client.mapping;
+
+import com.google.protobuf.ByteString;
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import io.dynamo.client.proto.Seen;
+import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteResponse;
+import java.util.function.Supplier;
+
+/**
+ * Converts contexts, write ids, results and traces between the API and protobuf; {@link OptionMapper} converts options.
+ */
+public final class ApiMapper {
+
+    private ApiMapper() {}
+
+    public static Seen seen(Context context) {
+        return context.isNone()
+                ? Seen.newBuilder().setBlind(true).build()
+                : Seen.newBuilder()
+                        .setContext(ByteString.copyFrom(context.toBytes()))
+                        .build();
+    }
+
+    public static Context context(Seen seen) {
+        switch (seen.getWhatCase()) {
+            case CONTEXT -> {
+                if (!seen.getContext().isEmpty()) {
+                    return Context.ofBytes(seen.getContext().toByteArray());
+                }
+            }
+            case BLIND -> {
+                if (seen.getBlind()) {
+                    return Context.none();
+                }
+            }
+            default -> {}
+        }
+        throw new IllegalArgumentException(
+                "seen is not set; allowed: the context of a read of this key, or blind = true for a blind write");
+    }
+
+    public static io.dynamo.client.proto.WriteId writeId(WriteId id) {
+        return io.dynamo.client.proto.WriteId.newBuilder()
+                .setEpochMillis(id.epochMillis())
+                .setRandom(id.random())
+                .build();
+    }
+
+    static WriteId writeId(io.dynamo.client.proto.WriteId id) {
+        return new WriteId(id.getEpochMillis(), id.getRandom());
+    }
+
+    public static WriteName name(WriteId id, boolean repeated) {
+        return WriteName.newBuilder().setId(writeId(id)).setRepeated(repeated).build();
+    }
+
+    /** Returns the id of a write as an option. If the client sent none, creates one. */
+    public static Option.Id named(WriteName name, Supplier<WriteId> fresh) {
+        if (name.hasId()) {
+            return new Option.Id(writeId(name.getId()), name.getRepeated());
+        }
+        if (name.getRepeated()) {
+            throw new IllegalArgumentException(
+                    "name.repeated = true without name.id; allowed: the id of the first try");
+        }
+        return new Option.Id(fresh.get(), false);
+    }
+
+    public static WriteResponse result(WriteResult result, long ring) {
+        return WriteResponse.newBuilder()
+                .setContext(ByteString.copyFrom(result.context().toBytes()))
+                .setId(writeId(result.id()))
+                .setCoordinator(result.coordinator())
+                .addAllAcknowledged(result.acknowledged())
+                .addAllHinted(result.hinted())
+                .setTrace(TraceMapper.toProto(result.trace()))
+                .setRing(ring)
+                .build();
+    }
+
+    public static WriteResult result(WriteResponse response) {
+        return new WriteResult(
+                Context.ofBytes(response.getContext().toByteArray()),
+                writeId(response.getId()),
+                response.getCoordinator(),
+                response.getAcknowledgedList(),
+                response.getHintedList(),
+                TraceMapper.fromProto(response.getTrace()));
+    }
+}

@@ -1,0 +1,131 @@
+package io.dynamo.client.mapping;
+
+import io.dynamo.api.ClusterAdmin.Member;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Move;
+import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.ClusterChange;
+import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.client.proto.ChangeRequest;
+import io.dynamo.client.proto.MembershipMember;
+import io.dynamo.client.proto.PartitionMove;
+
+/** Converts members, and changes of the cluster, between the API and protobuf. */
+public final class MembershipMapper {
+
+    private MembershipMapper() {}
+
+    public static io.dynamo.client.proto.Membership message(Membership membership, long ring) {
+        io.dynamo.client.proto.Membership.Builder message = io.dynamo.client.proto.Membership.newBuilder()
+                .setNumber(membership.number())
+                .setPhase(
+                        switch (membership.phase()) {
+                            case STABLE -> io.dynamo.client.proto.Membership.Phase.PHASE_STABLE;
+                            case COPYING -> io.dynamo.client.proto.Membership.Phase.PHASE_COPYING;
+                            case SWITCHING -> io.dynamo.client.proto.Membership.Phase.PHASE_SWITCHING;
+                        })
+                .setRing(ring);
+        membership
+                .members()
+                .forEach(member -> message.addMembers(MembershipMember.newBuilder()
+                        .setId(member.id())
+                        .setAddress(member.address())
+                        .setZone(member.zone())
+                        .setLeaving(member.isLeaving())
+                        .setCopying(member.copying())));
+        membership
+                .moves()
+                .forEach(move -> message.addMoves(PartitionMove.newBuilder()
+                        .setPartition(move.partition())
+                        .addAllStores(move.stores())
+                        .addAllFrom(move.from())
+                        .addAllTo(move.to())
+                        .setKeys(move.keys())
+                        .setBytes(move.bytes())));
+        membership.quorums().forEach(quorum -> message.addQuorums(message(quorum)));
+        return message.build();
+    }
+
+    public static Membership membership(io.dynamo.client.proto.Membership message) {
+        Phase phase = switch (message.getPhase()) {
+            case PHASE_COPYING -> Phase.COPYING;
+            case PHASE_SWITCHING -> Phase.SWITCHING;
+            default -> Phase.STABLE;
+        };
+        return new Membership(
+                message.getNumber(),
+                phase,
+                message.getMembersList().stream()
+                        .map(member -> new Member(
+                                member.getId(),
+                                member.getAddress(),
+                                member.getZone(),
+                                member.getLeaving(),
+                                member.getCopying()))
+                        .toList(),
+                message.getMovesList().stream()
+                        .map(move -> new Move(
+                                move.getPartition(),
+                                move.getStoresList(),
+                                move.getFromList(),
+                                move.getToList(),
+                                move.getKeys(),
+                                move.getBytes()))
+                        .toList(),
+                message.getQuorumsList().stream().map(MembershipMapper::quorum).toList());
+    }
+
+    private static io.dynamo.client.proto.StoreQuorum message(StoreQuorum quorum) {
+        return io.dynamo.client.proto.StoreQuorum.newBuilder()
+                .setStore(quorum.store())
+                .setN(quorum.n())
+                .setR(quorum.r())
+                .setW(quorum.w())
+                .build();
+    }
+
+    private static StoreQuorum quorum(io.dynamo.client.proto.StoreQuorum message) {
+        return new StoreQuorum(message.getStore(), message.getN(), message.getR(), message.getW());
+    }
+
+    public static ChangeRequest message(ClusterChange change, boolean isPlan) {
+        ChangeRequest.Builder request = ChangeRequest.newBuilder().setPlan(isPlan);
+        if (change instanceof StoreQuorum quorum) {
+            return request.setKind(ChangeRequest.Kind.KIND_QUORUM)
+                    .setQuorum(message(quorum))
+                    .build();
+        }
+        MemberChange ofMember = (MemberChange) change;
+        return request.setKind(
+                        switch (ofMember.kind()) {
+                            case JOIN -> ChangeRequest.Kind.KIND_JOIN;
+                            case LEAVE -> ChangeRequest.Kind.KIND_LEAVE;
+                            case REMOVE -> ChangeRequest.Kind.KIND_REMOVE;
+                            case REPLACE -> ChangeRequest.Kind.KIND_REPLACE;
+                            case ABORT -> ChangeRequest.Kind.KIND_ABORT;
+                        })
+                .setNode(ofMember.node())
+                .setSuccessor(ofMember.successor())
+                .setWeight(ofMember.weight())
+                .setZone(ofMember.zone())
+                .build();
+    }
+
+    /** Returns the change that a client asks for; refuses kinds that this version does not know. */
+    public static ClusterChange change(ChangeRequest request) {
+        return switch (request.getKind()) {
+            case KIND_JOIN ->
+                MemberChange.join(request.getNode(), request.hasWeight() ? request.getWeight() : 1, request.getZone());
+            case KIND_LEAVE -> MemberChange.leave(request.getNode());
+            case KIND_REMOVE -> MemberChange.remove(request.getNode());
+            case KIND_REPLACE -> MemberChange.replace(request.getNode(), request.getSuccessor());
+            case KIND_ABORT -> MemberChange.abort();
+            case KIND_QUORUM -> quorum(request.getQuorum());
+            default ->
+                throw new IllegalArgumentException(
+                        "kind is not set; allowed: KIND_JOIN, KIND_LEAVE, KIND_REMOVE, KIND_REPLACE, KIND_ABORT,"
+                                + " KIND_QUORUM");
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.dynamo.client.mapping;
+
+import io.dynamo.api.Trace;
+import io.dynamo.client.proto.TraceMessage;
+import java.time.Duration;
+
+/** Translates traces from the api to the wire and back. */
+public final class TraceMapper {
+
+    private static final String PREFIX = "WHAT_";
+
+    private TraceMapper() {}
+
+    public static io.dynamo.client.proto.Trace toProto(Trace trace) {
+        if (trace.equals(Trace.EMPTY)) {
+            return io.dynamo.client.proto.Trace.getDefaultInstance();
+        }
+        io.dynamo.client.proto.Trace.Builder wire = io.dynamo.client.proto.Trace.newBuilder()
+                .setCoordinator(trace.coordinator())
+                .addAllPreferenceList(trace.preferenceList())
+                .setN(trace.n())
+                .setRequired(trace.required())
+                .setQuorumNanos(trace.quorumAt().toNanos())
+                .setDoneNanos(trace.doneAt().toNanos());
+        for (Trace.Message message : trace.messages()) {
+            wire.addMessages(TraceMessage.newBuilder()
+                    .setAtNanos(message.at().toNanos())
+                    .setTookNanos(message.took().toNanos())
+                    .setFrom(message.from())
+                    .setTo(message.to())
+                    .setWhat(TraceMessage.What.valueOf(PREFIX + message.what()))
+                    .addAllHintFor(message.hintFor())
+                    .setLost(message.lost())
+                    .setDetail(message.detail()));
+        }
+        return wire.build();
+    }
+
+    public static Trace fromProto(io.dynamo.client.proto.Trace wire) {
+        if (wire.getCoordinator().isEmpty()) {
+            return Trace.EMPTY;
+        }
+        return new Trace(
+                wire.getCoordinator(),
+                wire.getPreferenceListList(),
+                wire.getN(),
+                wire.getRequired(),
+                // A node of a later version may know other kinds of messages.
+                wire.getMessagesList().stream()
+                        .filter(message -> message.getWhat() != TraceMessage.What.UNRECOGNIZED
+                                && message.getWhat() != TraceMessage.What.WHAT_UNSPECIFIED)
+                        .map(TraceMapper::fromProto)
+                        .toList(),
+                Duration.ofNanos(wire.getQuorumNanos()),
+                Duration.ofNanos(wire.getDoneNanos()));
+    }
+
+    private static Trace.Message fromProto(TraceMessage message) {
+        return new Trace.Message(
+                Duration.ofNanos(message.getAtNanos()),
+                Duration.ofNanos(message.getTookNanos()),
+                message.getFrom(),
+                message.getTo(),
+                Trace.What.valueOf(message.getWhat().name().substring(PREFIX.length())),
+                message.getHintForList(),
+                message.getLost(),
+                message.getDetail());
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Converts between the types of the API and the messages of the gRPC services. Client and service share it. Thread: any.
+ */
+@NullMarked
+package io.dynamo.client.mapping;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,144 @@
+package io.dynamo.client.service;
+
+import io.dynamo.api.ClusterChange;
+import io.dynamo.api.Health;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.mapping.MembershipMapper;
+import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.ChangeRequest;
+import io.dynamo.client.proto.HealthRequest;
+import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.client.proto.LocateRequest;
+import io.dynamo.client.proto.LocateResponse;
+import io.dynamo.client.proto.Member;
+import io.dynamo.client.proto.MembersRequest;
+import io.dynamo.client.proto.Membership;
+import io.dynamo.client.proto.PreferenceList;
+import io.dynamo.client.proto.RingRequest;
+import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.proto.StoreSettings;
+import io.dynamo.spi.ClientService;
+import io.dynamo.spi.ClientService.Location;
+import io.dynamo.spi.ClientService.RingView;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Function;
+
+/**
+ * Implements the gRPC service {@code dynamo.v1.Admin}: health, ring, members and quorums of a cluster. Thread: called on event loops; never
+ * blocks.
+ */
+final class AdminService extends AdminGrpc.AdminImplBase {
+
+    private final RemoteServices services;
+
+    AdminService(RemoteServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public void health(HealthRequest request, StreamObserver<HealthResponse> answer) {
+        answer(answer, node -> {
+            Health health = node.health();
+            return HealthResponse.newBuilder()
+                    .setNode(health.node())
+                    .setLive(health.live())
+                    .setReady(health.ready())
+                    .setServing(health.serving())
+                    .addAllMissing(health.missing())
+                    .setProblem(health.problem())
+                    .build();
+        });
+    }
+
+    @Override
+    public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
+        answer(answer, node -> {
+            RingView ring = node.ring();
+            RingResponse.Builder response = RingResponse.newBuilder()
+                    .setCluster(node.cluster())
+                    .setNode(node.health().node())
+                    .setNowMillis(ring.nowMillis())
+                    .setDigest(ring.digest())
+                    .setStoreDefaults(store(ring.storeDefaults()));
+            ring.stores().forEach(store -> response.addStores(store(store)));
+            if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
+                ring.members().forEach(member -> response.addMembers(member(member)));
+                ring.preferenceLists()
+                        .forEach(list -> response.addPartitions(
+                                PreferenceList.newBuilder().addAllMember(list)));
+            }
+            return response.build();
+        });
+    }
+
+    private static StoreSettings store(ClientService.StoreView store) {
+        return StoreSettings.newBuilder()
+                .setName(store.name())
+                .setN(store.n())
+                .setLastWriteWins(store.lastWriteWins())
+                .build();
+    }
+
+    private static Member member(ClientService.Member member) {
+        return Member.newBuilder()
+                .setId(member.id())
+                .setHost(member.address().host())
+                .setPort(member.address().port())
+                .setZone(member.zone())
+                .build();
+    }
+
+    @Override
+    public void locate(LocateRequest request, StreamObserver<LocateResponse> answer) {
+        answer(answer, node -> {
+            if (request.getKey().isEmpty()) {
+                throw new IllegalArgumentException("key = \"\"; allowed: text of at least 1 byte");
+            }
+            Location location = node.locate(request.getKey());
+            RingView ring = node.ring();
+            LocateResponse.Builder response =
+                    LocateResponse.newBuilder().setPosition(location.position()).setPartition(location.partition());
+            for (int member : ring.preferenceLists().get(location.partition())) {
+                response.addPreferenceList(ring.members().get(member).id());
+            }
+            return response.build();
+        });
+    }
+
+    @Override
+    public void members(MembersRequest request, StreamObserver<Membership> answer) {
+        answer(answer, node -> MembershipMapper.message(node.admin().members(), node.ringDigest()));
+    }
+
+    @Override
+    public void change(ChangeRequest request, StreamObserver<Membership> answer) {
+        try {
+            ClientService node = request.getPlan() ? services.node() : services.nodeToChange();
+            ClusterChange change = MembershipMapper.change(request);
+            var result =
+                    request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
+            var unused = result.whenComplete((done, failure) -> {
+                if (failure == null) {
+                    answer.onNext(MembershipMapper.message(done, node.ringDigest()));
+                    answer.onCompleted();
+                } else {
+                    answer.onError(ErrorMapper.ofRead(failure));
+                }
+            });
+        } catch (RuntimeException e) {
+            answer.onError(ErrorMapper.ofRead(e));
+        }
+    }
+
+    private <A> void answer(StreamObserver<A> answer, Function<ClientService, A> response) {
+        A done;
+        try {
+            done = response.apply(services.node());
+        } catch (RuntimeException e) {
+            answer.onError(ErrorMapper.ofRead(e));
+            return;
+        }
+        answer.onNext(done);
+        answer.onCompleted();
+    }
+}

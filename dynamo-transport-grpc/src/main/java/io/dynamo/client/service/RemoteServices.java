@@ -1,0 +1,100 @@
+package io.dynamo.client.service;
+
+import io.dynamo.api.Health;
+import io.dynamo.api.WriteId;
+import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
+import io.dynamo.spi.ClientService;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Provides the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin} of one node. */
+public final class RemoteServices {
+
+    /** The names in the certificate of a caller that asks for a change of the cluster. Not set without TLS. */
+    public static final Context.Key<List<String>> CALLER = Context.key("names in the caller's certificate");
+
+    private final List<String> admins;
+    private volatile @Nullable ClientService service;
+
+    /**
+     * Creates the services. They refuse every call until {@link #open}.
+     *
+     * @param admins with TLS, the names in certificates that may change the cluster, beside those of its members
+     */
+    public RemoteServices(List<String> admins) {
+        this.admins = admins;
+    }
+
+    /**
+     * Returns the services, to be added to a gRPC server.
+     *
+     * @return both services
+     */
+    public List<BindableService> services() {
+        return List.of(new KeyValueService(this), new AdminService(this));
+    }
+
+    /**
+     * Starts to serve clients.
+     *
+     * @param node the node's service for clients
+     */
+    public void open(ClientService node) {
+        service = node;
+    }
+
+    /**
+     * Returns whether clients should send requests to this node.
+     *
+     * @return true if the node is open, live and serving
+     */
+    public boolean isServing() {
+        ClientService open = service;
+        if (open == null) {
+            return false;
+        }
+        Health health = open.health();
+        return health.live() && health.serving();
+    }
+
+    /** Returns the node, if it is open and belongs to the cluster that a request names. */
+    ClientService node(String cluster) {
+        ClientService open = node();
+        if (!cluster.isEmpty() && !cluster.equals(open.cluster())) {
+            throw new OtherClusterException(cluster, open.cluster());
+        }
+        return open;
+    }
+
+    ClientService node() {
+        ClientService open = service;
+        if (open == null) {
+            throw new IllegalStateException("the node is not open yet: retry later, or ask another node");
+        }
+        return open;
+    }
+
+    /**
+     * Returns the node for a change of the cluster.
+     *
+     * @throws SecurityException if the caller's certificate does not allow it
+     */
+    ClientService nodeToChange() {
+        ClientService open = node();
+        List<String> caller = CALLER.get();
+        if (caller == null
+                || !Collections.disjoint(caller, admins)
+                || open.admin().members().members().stream().anyMatch(member -> caller.contains(member.id()))) {
+            return open;
+        }
+        throw new SecurityException("a certificate that names " + caller + " may not change the cluster: use that of a"
+                + " member, or add a name to transport.grpc.tls.admins on all nodes");
+    }
+
+    WriteId newWriteId() {
+        return node().newWriteId();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin}.
+ *
+ * <p>Thread: called on event loops; never blocks.
+ */
+@NullMarked
+package io.dynamo.client.service;
+
+import org.jspecify.annotations.NullMarked;

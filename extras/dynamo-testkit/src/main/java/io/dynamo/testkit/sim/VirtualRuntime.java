@@ -1,0 +1,91 @@
+package io.dynamo.testkit.sim;
+
+import io.dynamo.spi.NodeRuntime;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs the tasks of one incarnation of a node in virtual time. Its tasks are dropped when it ends, and wait while it is
+ * paused.
+ */
+final class VirtualRuntime implements NodeRuntime {
+
+    // The longest random delay of an immediate task, so that lanes and nodes interleave differently for each seed.
+    private static final int SOON_NANOS_MAX = 20_000;
+
+    private final VirtualScheduler scheduler;
+    private final String name;
+    private final VirtualClock clock;
+    private final SeededRandom interleaving;
+    private boolean alive = true;
+    private long pausedUntilNanos;
+
+    /**
+     * Creates the runtime of an incarnation.
+     *
+     * @param scheduler the virtual time
+     * @param name the node and its incarnation; each has its own random streams
+     * @param clock the clocks of the machine
+     */
+    VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
+        this.scheduler = scheduler;
+        this.name = name;
+        this.clock = clock;
+        this.interleaving = scheduler.random("interleaving/" + name);
+    }
+
+    boolean isAlive() {
+        return alive;
+    }
+
+    void die() {
+        alive = false;
+    }
+
+    /** Pauses the whole process, like a long garbage collection, while its clocks continue. */
+    void pauseUntil(long virtualNanos) {
+        pausedUntilNanos = Math.max(pausedUntilNanos, virtualNanos);
+    }
+
+    long pausedUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        scheduler.at(scheduler.nowNanos() + interleaving.below(SOON_NANOS_MAX), this, task);
+    }
+
+    @Override
+    public Cancellable schedule(long delayNanos, Runnable task) {
+        long delay = clock.virtualDelay(Math.max(0, delayNanos)) + interleaving.below(SOON_NANOS_MAX);
+        return scheduler.at(scheduler.nowNanos() + delay, this, task)::cancel;
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanos(scheduler.nowNanos());
+    }
+
+    @Override
+    public long wallMicros() {
+        return clock.wallMicros(scheduler.nowNanos());
+    }
+
+    @Override
+    public RandomGenerator random(String label) {
+        return scheduler.random("node/" + name + "/" + label);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return this::execute;
+    }
+
+    @Override
+    public <T> T await(CompletionStage<T> stage, long limitNanos) {
+        throw new IllegalStateException(
+                "a blocking call cannot wait in virtual time: use Store.async() and" + " SimulatedCluster.await");
+    }
+}

@@ -1,0 +1,98 @@
+package io.dynamo.testkit.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.core.change.Joining;
+import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Frame;
+import io.dynamo.spi.Transport;
+import io.dynamo.testkit.scripted.TestCluster;
+import io.dynamo.testkit.scripted.TestNetwork;
+import io.dynamo.testkit.scripted.TestRuntime;
+import io.dynamo.testkit.scripted.TestTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Strangers may ask to join as often as they like, and name any address for the answer. */
+class StrangersJoinTest {
+
+    private static final int PORT = 99;
+
+    private int answers;
+
+    @Test
+    void refusedRequests_areAnsweredSeldom() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            Transport stranger = cluster.network.transport("x", PORT);
+            Address address = stranger.start(frame -> answers++);
+            JoinRequest request = new JoinRequest("other\ncluster", address, 1, "", List.of(), 0, new byte[0]);
+            for (int i = 0; i < 30; i++) {
+                stranger.send(
+                        new Address("test", TestCluster.FIRST_PORT),
+                        new MessageFrame(new Envelope("x", 0, 0, request)));
+                cluster.time.run(Duration.ofMillis(500));
+            }
+
+            assertThat(answers).isEqualTo(2);
+        }
+    }
+
+    /** A node that is alone may have lost its disk; then the others tell it the state of its cluster. */
+    @Test
+    void nodeThatIsAlone_believesNoStranger() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            ClusterState grown = cluster.core("a")
+                    .membership()
+                    .state()
+                    .join(new Member("x", new Address("test", PORT), 1, "", Standing.JOINED));
+            Transport stranger = cluster.network.transport("x", PORT);
+            stranger.start(frame -> {});
+            stranger.send(
+                    new Address("test", TestCluster.FIRST_PORT),
+                    new MessageFrame(new Envelope(
+                            "x",
+                            0,
+                            0,
+                            new ClusterStateMessage("dynamo", ClusterStateCodec.encode(grown), "", new byte[32]))));
+            cluster.time.run(Duration.ofSeconds(1));
+
+            assertThat(cluster.core("a").membership().state().members()).hasSize(1);
+        }
+    }
+
+    @Test
+    void nodeThatJoins_believesNoStranger() {
+        TestTime time = new TestTime();
+        Address address = new Address("test", PORT);
+        DynamoConfig config = DynamoConfig.empty().with("node.id", "x").with("cluster.seeds.0", "test:1000");
+        NodeSettings settings = SettingsReader.read(config).require(List.of());
+        Joining joining = new Joining(
+                new TestRuntime(time, 1, 0),
+                settings,
+                new TestNetwork(time).transport("x", PORT),
+                address,
+                new byte[16]);
+        CompletableFuture<ClusterState> joined = joining.start();
+        Member self = new Member("x", address, 1, "", Standing.JOINED);
+        byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16, 3));
+
+        joining.receive(Frame.of(new byte[] {1, 2, 3}));
+        joining.receive(new MessageFrame(
+                new Envelope("stranger", 0, 0, new ClusterStateMessage("dynamo", state, "", new byte[32]))));
+
+        assertThat(joined).isNotDone();
+    }
+}

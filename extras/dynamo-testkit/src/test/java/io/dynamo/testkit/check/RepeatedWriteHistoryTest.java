@@ -1,0 +1,41 @@
+package io.dynamo.testkit.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests when the checker lets a write that two coordinators executed stand beside its successors (ADR 0003). */
+class RepeatedWriteHistoryTest {
+
+    private static final String OBSOLETE = "I3 k: value #0 stands beside #2";
+
+    private final History history = new History();
+    private final ReadEvent firstAndLast = new ReadEvent(
+            "k", List.of(0, 2), new TreeSet<>(), new TreeSet<>(), 5, 6, "client", List.of("a"), new TreeSet<>());
+
+    @BeforeEach
+    void threeWritesInARow_andARead() {
+        history.promise("k", new History.Rules(3, 1, 1, false, List.of("a", "b", "c")));
+        history.begin("k", false, "client", 0, new TreeSet<>());
+        history.begin("k", false, "client", 1, new TreeSet<>(List.of(0)));
+        history.begin("k", false, "client", 2, new TreeSet<>(List.of(1)));
+        history.read(firstAndLast);
+    }
+
+    @Test
+    void value_whoseRepeatWasReplaced_mustNeverBeRead() {
+        history.executedTwice(0, new TreeSet<>(List.of(1)));
+        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
+    }
+
+    @Test
+    void value_whoseFirstAttemptAloneWasReplaced_mayBeRead_butNotInTheEnd() {
+        history.executedTwice(0, new TreeSet<>());
+        assertThat(HistoryChecker.check(history)).isEmpty();
+        history.end(firstAndLast);
+        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith(OBSOLETE);
+    }
+}

@@ -1,0 +1,43 @@
+package io.dynamo.testkit.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.testkit.scripted.TestCluster;
+import org.junit.jupiter.api.Test;
+
+/** The three owners of a key are in three zones, so that two of them survive the loss of any zone (Dynamo §4.6). */
+class LostZoneTest {
+
+    private static final int KEYS = 100;
+
+    @Test
+    void lostZone_leavesEveryKeyReadableAndWriteable_byTwoOwners() {
+        try (TestCluster cluster = TestCluster.of(6, zones("east", "west", "north", "east", "west", "north"))) {
+            for (int key = 0; key < KEYS; key++) {
+                cluster.text("a").put("key" + key, "before", Context.none());
+            }
+            cluster.kill("c", "f");
+
+            for (int key = 0; key < KEYS; key++) {
+                ReadResult<String> read = cluster.text("a").get("key" + key, Option.pr(2));
+                assertThat(read.value()).as("key %d", key).contains("before");
+                cluster.text("b").put("key" + key, "after", read.context(), Option.pw(2));
+                assertThat(cluster.text("d").get("key" + key, Option.pr(2)).value())
+                        .as("key %d", key)
+                        .contains("after");
+            }
+        }
+    }
+
+    private static String[] zones(String... zones) {
+        String[] settings = new String[2 * zones.length];
+        for (int i = 0; i < zones.length; i++) {
+            settings[2 * i] = "cluster.members." + i + ".zone";
+            settings[2 * i + 1] = zones[i];
+        }
+        return settings;
+    }
+}

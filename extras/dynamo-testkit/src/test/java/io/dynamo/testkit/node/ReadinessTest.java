@@ -1,0 +1,129 @@
+package io.dynamo.testkit.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.StorageFailedException;
+import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.testkit.scripted.TestCluster;
+import io.dynamo.testkit.scripted.TestEngine;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Opening a node returns when it is ready. With R = W = 1 a node alone is a quorum: it must still wait for another
+ * member, which may know that it has lost its data.
+ */
+class ReadinessTest {
+
+    private static final String[] ALONE_IS_A_QUORUM = {"quorum.r", "1", "quorum.w", "1"};
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    @Test
+    void wipedNode_thatIsAQuorumAlone_opensWhenItIsLetIn_andAnswersNoReaders() {
+        try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
+            cluster.text("a").put("k", "one", Context.none(), Option.w(3));
+            cluster.kill("a");
+            cluster.changeEngine("a", new TestEngine());
+            cluster.network.lose(message -> message.is(CompareTreesRequest.class));
+            cluster.start("a");
+
+            cluster.awaitReady("a", LIMIT);
+
+            assertThat(cluster.node("a").view().recovery()).isPresent();
+            assertThat(cluster.text("a").get("k").value()).contains("one");
+        }
+    }
+
+    @Test
+    void wipedNode_firstAnswersLost_waitsUntilItIsJudged() {
+        try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
+            cluster.text("a").put("k", "one", Context.none(), Option.w(3));
+            cluster.kill("a");
+            cluster.changeEngine("a", new TestEngine());
+            long until = cluster.time.nowNanos() + LIMIT.dividedBy(2).toNanos();
+            cluster.network.lose(message -> message.touches("a") && cluster.time.nowNanos() < until);
+            cluster.start("a");
+
+            cluster.awaitReady("a", LIMIT);
+
+            assertThat(cluster.time.nowNanos()).isGreaterThan(until);
+            assertThat(cluster.text("a").get("k").value()).contains("one");
+        }
+    }
+
+    @Test
+    void newcomer_whosePlaceIsTaken_throwsAfterTheTimeout() {
+        try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
+            // Taking over the address of a living node with a directory of its own.
+            cluster.changeEngine("b", new TestEngine());
+            cluster.start("b");
+
+            assertThatThrownBy(() -> cluster.awaitReady("b", LIMIT.dividedBy(2)))
+                    .isInstanceOf(StorageFailedException.class)
+                    .hasMessageContaining("node b was refused")
+                    .hasMessageContaining("may still be in use");
+        }
+    }
+
+    @Test
+    void knownNode_isOpenAsSoonAsOneOtherLetsItIn() {
+        try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
+            cluster.kill("a", "b");
+            cluster.start("a");
+            long from = cluster.time.nowNanos();
+
+            cluster.awaitReady("a", LIMIT);
+
+            assertThat(cluster.time.nowNanos() - from).isLessThan(TestCluster.SECOND.toNanos());
+            assertThat(cluster.node("a").health().missing()).containsExactly("b");
+        }
+    }
+
+    /** A cluster that was down as a whole begins with somebody, and stays writeable (Dynamo §2). */
+    @Test
+    void firstNodeOfACluster_nobodyAnswers_servesAfterTheTimeout() {
+        try (TestCluster cluster = TestCluster.unstarted(3, ALONE_IS_A_QUORUM)) {
+            cluster.start("a");
+            long from = cluster.time.nowNanos();
+
+            cluster.awaitReady("a", LIMIT);
+
+            assertThat(cluster.time.nowNanos() - from).isGreaterThanOrEqualTo(LIMIT.toNanos());
+            assertThat(cluster.node("a").health().serving()).isTrue();
+            assertThat(cluster.node("a").health().ready()).isFalse();
+            cluster.text("a").put("k", "one", Context.none());
+            assertThat(cluster.text("a").get("k").value()).contains("one");
+        }
+    }
+
+    @Test
+    void nodeWithoutOthers_waitsForNobody() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            long from = cluster.time.nowNanos();
+
+            cluster.awaitReady("a", LIMIT);
+
+            assertThat(cluster.time.nowNanos()).isEqualTo(from);
+        }
+    }
+
+    @Test
+    void localCluster_lastNodeRestartedAlone_waitsForNobody() {
+        try (LocalCluster cluster =
+                DynamoNode.local(2, DynamoConfig.empty().with("quorum.r", 1).with("quorum.w", 1))) {
+            cluster.kill("a");
+            cluster.kill("b");
+            long from = System.nanoTime();
+
+            cluster.restart("a");
+
+            assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(Duration.ofSeconds(9));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.dynamo.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.NodeEvent;
+import io.dynamo.api.NodeEvent.HintDelivered;
+import io.dynamo.api.NodeEvent.HintStored;
+import io.dynamo.api.NodeEvent.MemberChanged;
+import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.NodeEvent.RequestDone;
+import io.dynamo.api.Option;
+import io.dynamo.api.Trace;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tells hinted handoff (Dynamo §4.6) by the events of the nodes alone, and compares it with a golden text.
+ * {@code -Dgolden.write=true} rewrites it; review the difference.
+ */
+class EventStoryTest {
+
+    private static final Path GOLDEN = Path.of("src/test/resources/golden/events/hinted-handoff.txt");
+    private static final String KEY = "cart";
+
+    private final Transcript story = new Transcript(5);
+    private final StringBuilder text = new StringBuilder();
+    private final SortedSet<String> views = new TreeSet<>();
+
+    @Test
+    void hintedHandoff_isToldByEvents() throws IOException {
+        String coordinator = story.owners(KEY).get(0);
+        String victim = story.owners(KEY).get(2);
+        story.cluster.ids().forEach(this::listen);
+
+        tell("A put while all nodes are up");
+        Context seen = story.put(coordinator, KEY, "book", Context.none());
+        tell(victim + " crashes");
+        story.cluster.crash(victim);
+        story.cluster.run(Duration.ofSeconds(6));
+        tell("A put while " + victim + " is down");
+        story.put(coordinator, KEY, "book+pen", seen, Option.w(3));
+        tell(victim + " restarts");
+        story.cluster.restart(victim);
+        // The node tells what it does from its start, long before it is ready.
+        assertThat(story.cluster.runUntil(() -> story.cluster.node(victim) != null, Duration.ofSeconds(1)))
+                .isTrue();
+        listen(victim);
+        story.cluster.run(Duration.ofSeconds(6));
+        tellViews();
+
+        if (Boolean.getBoolean("golden.write")) {
+            Files.createDirectories(GOLDEN.getParent());
+            Files.writeString(GOLDEN, text);
+        }
+        assertThat(text.toString()).isEqualTo(Files.readString(GOLDEN));
+    }
+
+    private void listen(String id) {
+        Objects.requireNonNull(story.cluster.node(id)).listen(this::hear).watch("things", KEY);
+        story.quiet();
+    }
+
+    private void tell(String line) {
+        tellViews();
+        text.append("# ").append(line).append('\n');
+    }
+
+    /** The order in which nodes notice a change depends on their timers, and is not part of the story. */
+    private void tellViews() {
+        views.forEach(view -> text.append(view).append('\n'));
+        views.clear();
+    }
+
+    private void hear(NodeEvent event) {
+        String words = words(event);
+        if (event instanceof MemberChanged member) {
+            views.add(event.node() + ": sees " + member.member() + " " + member.to() + ", was " + member.from());
+        } else if (words != null) {
+            text.append(event.node()).append(": ").append(words).append('\n');
+        }
+    }
+
+    private static @Nullable String words(NodeEvent event) {
+        if (event instanceof RequestDone done) {
+            StringBuilder lines = new StringBuilder(done.operation() + " " + done.key() + " "
+                    + (done.ok() ? "succeeded" : "failed") + ", preference list "
+                    + done.trace().preferenceList());
+            for (Trace.Message message : done.trace().messages()) {
+                lines.append("\n     ")
+                        .append(message.from() + " -> " + message.to() + " " + message.what())
+                        .append(message.hintFor().isEmpty() ? "" : ", hint for " + message.hintFor())
+                        .append(message.lost() ? ", lost" : "");
+            }
+            return lines.toString();
+        }
+        if (event instanceof RecordChanged changed) {
+            return "stores "
+                    + changed.record().versions().stream()
+                            .map(version -> version.value()
+                                            .map(value -> new String(value, StandardCharsets.UTF_8))
+                                            .orElse("a tombstone")
+                                    + " " + version.writtenBy())
+                            .toList()
+                    + (changed.record().hintFor().isEmpty()
+                            ? ""
+                            : ", hint for " + changed.record().hintFor());
+        }
+        if (event instanceof HintStored hint) {
+            return "hint for " + hint.target() + " stored";
+        }
+        if (event instanceof HintDelivered hint) {
+            return "hint for " + hint.target() + " delivered";
+        }
+        return null;
+    }
+}

@@ -1,0 +1,76 @@
+package io.dynamo.testkit.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.EventSubscription;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.NodeInspector;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.testkit.contract.NullArguments;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class NullArgumentsOfANodeTest {
+
+    private static final Map<Class<?>, Object> SAMPLES = Map.of(
+            int.class,
+            1,
+            String.class,
+            "k",
+            Object.class,
+            "value",
+            Context.class,
+            Context.none(),
+            Codec.class,
+            Codec.utf8(),
+            Reconciler.class,
+            Reconciler.lastWriteWins(),
+            UnaryOperator.class,
+            UnaryOperator.identity(),
+            Consumer.class,
+            (Consumer<Object>) ignored -> {});
+
+    @Test
+    void allMethods_refuseNull_withTheParametersName() {
+        try (LocalCluster cluster = DynamoNode.local(1)) {
+            DynamoNode node = cluster.nodes().get(0);
+            Store<String> store = node.store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+            List<String> wrong = new ArrayList<>();
+            wrong.addAll(NullArguments.notRefused(LocalCluster.class, cluster, SAMPLES));
+            wrong.addAll(NullArguments.notRefused(DynamoNode.class, node, SAMPLES));
+            wrong.addAll(NullArguments.notRefused(NodeInspector.class, node.inspect(), SAMPLES));
+            wrong.addAll(NullArguments.notRefused(Store.class, store, SAMPLES));
+            wrong.addAll(NullArguments.notRefused(AsyncStore.class, store.async(), SAMPLES));
+            try (EventSubscription events = node.listen(event -> {})) {
+                wrong.addAll(NullArguments.notRefused(EventSubscription.class, events, SAMPLES));
+            }
+            assertThat(wrong).isEmpty();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // that is the case
+    void putOfNull_deletesNothing() {
+        try (LocalCluster cluster = DynamoNode.local(1)) {
+            Store<String> store = cluster.nodes().get(0).store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+            Context seen = store.put("k", "v", Context.none()).context();
+
+            assertThatThrownBy(() -> store.put("k", null, seen)).hasMessage("value");
+            assertThatThrownBy(() -> store.async().put("k", null, seen)).hasMessage("value");
+            assertThatThrownBy(() -> store.get("k", (Option) null)).hasMessage("options");
+
+            assertThat(store.get("k").value()).contains("v");
+        }
+    }
+}
