@@ -15,11 +15,28 @@ public final class Cases {
 
     /** Runs a law on so many cases, or on the one that is to be replayed. */
     public static void check(int count, Consumer<SplittableRandom> law) {
+        check(0, count, law);
+    }
+
+    /**
+     * Runs a slow law, in a test with the tag {@code sampled}: a tenth of the cases in the first tier, the others in the deep
+     * one, and ten times as many new ones at night.
+     */
+    public static void sample(int count, Consumer<SplittableRandom> law) {
+        int tenth = Math.max(1, count / 10);
+        switch (System.getProperty("test.tier", "fast")) {
+            case "deep" -> check(tenth, count, law);
+            case "nightly" -> check(count, 11L * count, law);
+            default -> check(0, tenth, law);
+        }
+    }
+
+    private static void check(long first, long end, Consumer<SplittableRandom> law) {
         if (isReplay()) {
             law.accept(new SplittableRandom(Long.getLong(REPLAY)));
             return;
         }
-        for (long seed = 0; seed < count; seed++) {
+        for (long seed = first; seed < end; seed++) {
             try {
                 law.accept(new SplittableRandom(seed));
             } catch (RuntimeException | AssertionError e) {

@@ -1,5 +1,6 @@
 package io.dynamo.core.ring;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.Cases;
@@ -24,8 +25,9 @@ class RebalancingTest {
     private static final int CASES = Integer.getInteger("rebalancing.cases", 60);
 
     @Test
+    @Tag("sampled")
     void sharesAreExact_afterAnyChanges() {
-        Cases.check(300, random -> {
+        Cases.sample(300, random -> {
             List<RingMember> members = new ArrayList<>(Members.equal(1 + random.nextInt(8)));
             Placement placement = Placement.of(members, 64);
             for (int change = 0; change < 10; change++) {
@@ -48,8 +50,9 @@ class RebalancingTest {
     }
 
     @Test
+    @Tag("sampled")
     void replacement_movesNothingElse_afterAnyChanges() {
-        Cases.check(100, random -> {
+        Cases.sample(100, random -> {
             List<RingMember> members = new ArrayList<>(Members.equal(1 + random.nextInt(8)));
             Placement placement = Placement.of(members, 64);
             for (int change = 0; change < 10; change++) {
@@ -88,8 +91,9 @@ class RebalancingTest {
     }
 
     @Test
+    @Tag("sampled")
     void replicas_areInEveryZone_afterAnyChanges() {
-        Cases.check(200, random -> {
+        Cases.sample(200, random -> {
             List<RingMember> members = new ArrayList<>();
             for (int zone = 0; zone < N; zone++) {
                 members.add(new RingMember("first-" + zone, 1, "zone-" + zone));
@@ -168,18 +172,21 @@ class RebalancingTest {
     }
 
     @Test
+    @Tag("sampled")
     void anyJoinOrLeave_withAnyZonesWeightsAndN_copiesLittleMoreThanThatMemberHas() {
-        Cases.check(CASES, random -> joinAndLeave(random, List.of(1 + random.nextInt(5)), 3));
+        Cases.sample(CASES, random -> joinAndLeave(random, List.of(1 + random.nextInt(5)), 3));
     }
 
     @Test
+    @Tag("sampled")
     void anyJoinOrLeave_withSeveralN_copiesLittleMoreThanThatMemberHas_forEachN() {
-        Cases.check(CASES / 4, random -> joinAndLeave(random, someN(random, 2 + random.nextInt(2)), 3));
+        Cases.sample(CASES / 4, random -> joinAndLeave(random, someN(random, 2 + random.nextInt(2)), 3));
     }
 
     @Test
+    @Tag("sampled")
     void anyJoinOrLeave_withVeryHeavyMembers_copiesLittleMoreThanThatMemberHas() {
-        Cases.check(CASES / 4, random -> joinAndLeave(random, someN(random, 1 + random.nextInt(3)), 10));
+        Cases.sample(CASES / 4, random -> joinAndLeave(random, someN(random, 1 + random.nextInt(3)), 10));
     }
 
     private static List<Integer> someN(SplittableRandom random, int count) {

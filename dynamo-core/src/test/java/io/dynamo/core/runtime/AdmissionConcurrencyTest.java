@@ -1,5 +1,6 @@
 package io.dynamo.core.runtime;
 
+import org.junit.jupiter.api.Tag;
 import io.dynamo.core.admission.OperationLimit;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -7,6 +8,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Test;
 
 /** The count of {@link OperationLimit} is linearizable. */
+@Tag("deep")
 class AdmissionConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 10);

@@ -1,5 +1,6 @@
 package io.dynamo.core.runtime;
 
+import org.junit.jupiter.api.Tag;
 import io.dynamo.spi.NodeRuntime;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -10,6 +11,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Test;
 
 /** A lane runs every task, one at a time, and those of one thread in order. */
+@Tag("deep")
 class LaneConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 5);

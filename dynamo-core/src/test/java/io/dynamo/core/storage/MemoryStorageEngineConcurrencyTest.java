@@ -1,5 +1,6 @@
 package io.dynamo.core.storage;
 
+import org.junit.jupiter.api.Tag;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -71,6 +72,7 @@ class MemoryStorageEngineConcurrencyTest {
     }
 
     @Test
+    @Tag("nightly")
     void engine_modelChecked_isLinearizable() {
         new ModelCheckingOptions()
                 .iterations(ITERATIONS)
@@ -81,6 +83,7 @@ class MemoryStorageEngineConcurrencyTest {
     }
 
     @Test
+    @Tag("deep")
     void engine_stressed_isLinearizable() {
         new StressOptions()
                 .iterations(ITERATIONS)

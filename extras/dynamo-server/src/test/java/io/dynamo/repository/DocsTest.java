@@ -103,11 +103,14 @@ class DocsTest {
     }
 
     @Test
-    void testCommand_ofTheReadme_isWhatCiRuns() {
-        List<String> ci = Repository.read(document(".ci/run")).lines().toList();
-        String command = ci.get(ci.size() - 1).replace("exec ", "");
+    void testCommand_ofTheReadme_isWhatCiRunsFirst() {
+        List<String> commands = Repository.read(document(".ci/run"))
+                .lines()
+                .filter(line -> line.startsWith("mvn "))
+                .toList();
 
-        assertThat(Repository.read(document("README.md"))).contains("```sh\n" + command + "\n```");
+        assertThat(Repository.read(document("README.md"))).contains("```sh\n" + commands.get(0) + "\n```");
+        assertThat(commands).containsExactly(commands.get(0), commands.get(0) + " -Pdeep");
     }
 
     @Test

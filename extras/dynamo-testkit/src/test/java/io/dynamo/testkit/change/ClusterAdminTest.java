@@ -1,5 +1,6 @@
 package io.dynamo.testkit.change;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +34,7 @@ class ClusterAdminTest {
     }
 
     @Test
+    @Tag("deep")
     void cluster_growsFromOneNodeToThree_andBack() {
         try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("quorum.n", 1))) {
             for (int i = 0; i < KEYS; i++) {
@@ -54,6 +56,7 @@ class ClusterAdminTest {
     }
 
     @Test
+    @Tag("deep")
     void idOfARemovedNode_isNotUsedAgain() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             cluster.remove("b");
@@ -108,6 +111,7 @@ class ClusterAdminTest {
     /** Too few members stay for W, and no fallback can stand in for the successor. */
     @ParameterizedTest
     @CsvSource({"1, b", "2, c"})
+    @Tag("deep")
     void smallCluster_takesWrites_whileASuccessorHasNotStarted(int nodes, String successor) {
         try (LocalCluster cluster = DynamoNode.local(nodes)) {
             DynamoNode a = cluster.node("a");

@@ -1,5 +1,6 @@
 package io.dynamo.testkit.handoff;
 
+import org.junit.jupiter.api.Tag;
 import static io.dynamo.testkit.handoff.HintsTest.hint;
 import static io.dynamo.testkit.handoff.HintsTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,6 +58,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("deep")
     void hintThatIsTooOld_goesToTheOtherOwners_whoTellItsTarget() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
@@ -78,6 +80,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("deep")
     void hintThatIsTooOld_isKeptUntilSomeOwnerHasIt() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
@@ -95,6 +98,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("deep")
     void hintThatIsOld_whereOwnersAreNotCompared_isKept() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "off")) {
             held(cluster, "c");

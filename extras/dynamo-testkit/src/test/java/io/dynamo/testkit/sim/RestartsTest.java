@@ -1,5 +1,6 @@
 package io.dynamo.testkit.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.AsyncStore;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests that restarts do not make version vectors grow without limit. */
+@Tag("deep")
 class RestartsTest {
 
     private static final int RESTARTS = 1_000;

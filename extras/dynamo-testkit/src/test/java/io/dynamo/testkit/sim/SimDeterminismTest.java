@@ -1,5 +1,6 @@
 package io.dynamo.testkit.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,11 +17,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the same seed gives the same run, byte for byte: twice in one JVM, in JVMs with other hash codes, and on a
- * newer JDK. {@code -Dsim.determinism.seeds=500} runs more seeds.
+ * newer JDK. 
  */
+@Tag("deep")
+@Tag("nightly")
 class SimDeterminismTest {
 
-    private static final int SEEDS = Integer.getInteger("sim.determinism.seeds", 50);
+    private static final int SEEDS = "nightly".equals(System.getProperty("test.tier")) ? 500 : 10;
     private static final List<String> EXPECTED = hashes(SEEDS);
 
     @Test

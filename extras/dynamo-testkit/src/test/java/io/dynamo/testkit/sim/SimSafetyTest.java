@@ -1,5 +1,6 @@
 package io.dynamo.testkit.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,29 +13,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Simulates clusters with faults and checks all invariants; see docs/simulation.md.
- *
- * <p>{@code -Dsim.seeds=N} runs more seeds of the profile {@code swarm}, {@code -Dsim.first=S} starts at another seed,
- * and {@code -Ddynamo.seed=S} replays one.
- */
+/** Simulates clusters with faults and checks all invariants; docs/simulation.md says how to run other seeds. */
 class SimSafetyTest {
 
-    private static final int SEEDS = 500;
-    private static final int DIRECTED_SEEDS = 50;
+    
 
     @Test
+    @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        Long one = Long.getLong("dynamo.seed");
-        long first = one != null ? one : Long.getLong("sim.first", 1);
-        long last = one != null ? one : first + Integer.getInteger("sim.seeds", SEEDS) - 1;
-        keepsItsPromises("swarm", first, last);
+        keepsItsPromises("swarm", 20, 300, 20_000);
     }
 
     @ParameterizedTest
     @MethodSource("directed")
+    @Tag("sampled")
     void directedProfile_keepsItsPromises(String profile) {
-        keepsItsPromises(profile, 1, DIRECTED_SEEDS);
+        keepsItsPromises(profile, 1, 25, 500);
     }
 
     @ParameterizedTest
@@ -59,6 +53,15 @@ class SimSafetyTest {
 
     static List<String> directed() {
         return Simulation.profiles().subList(1, Simulation.profiles().size());
+    }
+
+    /** Each tier goes on where the one before it has ended, up to its own last seed. */
+    private static void keepsItsPromises(String profile, long fast, long deep, long nightly) {
+        switch (System.getProperty("test.tier", "fast")) {
+            case "deep" -> keepsItsPromises(profile, fast + 1, deep);
+            case "nightly" -> keepsItsPromises(profile, deep + 1, nightly);
+            default -> keepsItsPromises(profile, 1, fast);
+        }
     }
 
     private static void keepsItsPromises(String profile, long first, long last) {

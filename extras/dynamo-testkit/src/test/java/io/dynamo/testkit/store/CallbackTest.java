@@ -1,5 +1,6 @@
 package io.dynamo.testkit.store;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,6 +78,7 @@ class CallbackTest {
     }
 
     @Test
+    @Tag("deep")
     void moreWaitingCallbacksThanThreads_areToldWhatToDo_andNoneIsStuck() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = store(cluster);
