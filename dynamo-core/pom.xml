@@ -85,6 +85,7 @@
             <configuration>
               <signaturesFiles>
                 <signaturesFile>${forbidden.dir}/core.txt</signaturesFile>
+                <signaturesFile>${forbidden.dir}/core-hash-order.txt</signaturesFile>
               </signaturesFiles>
               <excludes>
                 <exclude>io/dynamo/core/codec/proto/**</exclude>
@@ -108,24 +109,6 @@
                 <!-- An engine is called by many lanes at once; its locks are explained there. -->
                 <exclude>io/dynamo/core/storage/MemoryStorageEngine*.class</exclude>
                 <exclude>io/dynamo/core/storage/PrefixTables*.class</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <!-- One class makes hash tables, and it can't be iterated. -->
-          <execution>
-            <id>forbidden-core-hash-order</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <signaturesFiles>
-                <signaturesFile>${forbidden.dir}/core-hash-order.txt</signaturesFile>
-              </signaturesFiles>
-              <excludes>
-                <exclude>io/dynamo/core/codec/proto/**</exclude>
-                <exclude>io/dynamo/core/runtime/LookupTable.class</exclude>
-                <exclude>io/dynamo/core/runtime/LookupTable$*.class</exclude>
               </excludes>
             </configuration>
           </execution>

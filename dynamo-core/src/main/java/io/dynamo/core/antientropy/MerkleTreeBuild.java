@@ -3,11 +3,12 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,7 @@ final class MerkleTreeBuild {
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, MerkleTree> trees = new TreeMap<>();
     // Skipped because they were staged; their commits may finish after the build.
-    private final LookupTable<StoredKey, Boolean> skipped = new LookupTable<>();
-    private boolean isAnySkipped;
+    private final Set<StoredKey> skipped = new LinkedHashSet<>();
     // The tree that changed last: most partitions contain one store only.
     private String latestStore = "";
     private @Nullable MerkleTree latest;
@@ -80,8 +80,7 @@ final class MerkleTreeBuild {
         if (!isCounted) {
             counts.merge(key.store(), 1L, Long::sum);
         } else if (isStaged.test(key)) {
-            skipped.put(key, Boolean.TRUE);
-            isAnySkipped = true;
+            skipped.add(key);
         } else {
             tree(key.store()).change(key.treePosition(), Digest.NONE, Digest.parse(digest));
         }
@@ -92,11 +91,7 @@ final class MerkleTreeBuild {
         if (!isCounted || !isDone && Arrays.compareUnsigned(key.treeKey(), next) >= 0) {
             return;
         }
-        boolean wasSkipped = isAnySkipped && skipped.get(key) != null;
-        if (wasSkipped) {
-            skipped.remove(key);
-            isAnySkipped = skipped.size() > 0;
-        }
+        boolean wasSkipped = !skipped.isEmpty() && skipped.remove(key);
         MerkleTree tree = tree(key.store());
         tree.change(key.treePosition(), wasSkipped ? Digest.NONE : before, after);
         isOutgrown |= tree.isOutgrown();

@@ -3,7 +3,6 @@ package io.dynamo.core.client;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.runtime.Lane;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,7 +26,7 @@ public final class UpdateQueue {
     private final Lane lane;
     private final NodeRuntime runtime;
     private final RandomGenerator random;
-    private final LookupTable<String, Deque<CompletableFuture<Turn>>> waiting = new LookupTable<>();
+    private final Map<String, Deque<CompletableFuture<Turn>>> waiting = new LinkedHashMap<>();
     private final Map<String, Stamp> stamps = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 

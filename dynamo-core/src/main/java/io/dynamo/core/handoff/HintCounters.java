@@ -6,7 +6,7 @@ import io.dynamo.core.replica.HintCodec;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -27,7 +27,7 @@ final class HintCounters {
     private final Map<String, Target> targets = new ConcurrentSkipListMap<>();
     // Number of hints by partition: scans skip the other partitions.
     private final NavigableMap<Integer, Integer> partitions = new TreeMap<>();
-    private final LookupTable<StoredKey, Change> staged = new LookupTable<>();
+    private final Map<StoredKey, Change> staged = new LinkedHashMap<>();
     private volatile long count;
     private Runnable onFirst = () -> {};
 

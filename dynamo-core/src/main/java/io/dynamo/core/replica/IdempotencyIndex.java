@@ -3,7 +3,6 @@ package io.dynamo.core.replica;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
@@ -12,7 +11,9 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the ids of recent writes that may be retried, so that a retry does not write twice. Confined to the lane. */
@@ -21,7 +22,7 @@ final class IdempotencyIndex {
     private final StorageEngine engine;
     // Ids that are not durable yet. The staged records do not suffice: the version with the id may be overwritten
     // already.
-    private final LookupTable<WriteId, WriteIdEntry> uncommitted = new LookupTable<>();
+    private final Map<WriteId, WriteIdEntry> uncommitted = new LinkedHashMap<>();
     private final ReplacedWrites replaced = new ReplacedWrites();
     // Partitions that may contain write ids.
     private final BitSet partitions = new BitSet();

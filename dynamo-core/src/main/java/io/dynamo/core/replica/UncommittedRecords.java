@@ -1,8 +1,9 @@
 package io.dynamo.core.replica;
 
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.spi.StorageException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UncommittedRecords {
 
-    private final LookupTable<StoredKey, Uncommitted> staged = new LookupTable<>();
+    private final Map<StoredKey, Uncommitted> staged = new LinkedHashMap<>();
     private final WriteBuffer buffer;
     private final OwnedKeys owned;
 

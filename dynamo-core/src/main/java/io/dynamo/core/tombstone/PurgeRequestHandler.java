@@ -3,14 +3,17 @@ package io.dynamo.core.tombstone;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +55,8 @@ final class PurgeRequestHandler {
             long epoch,
             long sinceNanos,
             List<StoredKey> keys,
-            LookupTable<StoredKey, Boolean> cleared,
-            LookupTable<StoredKey, Digest> confirmed) {
+            Set<StoredKey> cleared,
+            Map<StoredKey, Digest> confirmed) {
 
         boolean isOf(String other, long number) {
             return sender.equals(other) && epoch == number;
@@ -163,7 +166,7 @@ final class PurgeRequestHandler {
                 agreed.stream().map(place -> items.get(place).key()).toList();
         tombstones.sync(partition, request.epoch(), clear, failure -> {
             if (failure == null) {
-                agreed.forEach(place -> watch.cleared().put(items.get(place).key(), Boolean.TRUE));
+                agreed.forEach(place -> watch.cleared().add(items.get(place).key()));
                 done.accept(new PurgeResponse(request.request(), request.epoch(), agreed));
             } else {
                 done.accept(null);
@@ -181,7 +184,12 @@ final class PurgeRequestHandler {
         }
         List<StoredKey> keys = items.stream().map(Candidate::key).toList();
         Watch watch = new Watch(
-                sender, request.epoch(), shared.runtime().nanoTime(), keys, new LookupTable<>(), new LookupTable<>());
+                sender,
+                request.epoch(),
+                shared.runtime().nanoTime(),
+                keys,
+                new LinkedHashSet<>(),
+                new LinkedHashMap<>());
         keys.forEach(tombstones::watch);
         watches.put(request.partition(), watch);
         return watch;
@@ -201,7 +209,7 @@ final class PurgeRequestHandler {
         }
         List<Integer> agreed = places(
                 items,
-                item -> watch.cleared().get(item.key()) != null
+                item -> watch.cleared().contains(item.key())
                         && tombstones.hasStayedWithoutHint(item.key())
                         && !tombstones.hasHint(item.key()));
         agreed.forEach(place ->

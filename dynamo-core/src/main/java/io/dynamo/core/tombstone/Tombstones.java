@@ -12,7 +12,6 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.LookupTable;
 import io.dynamo.core.tombstone.PurgeQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
@@ -23,8 +22,10 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private final ObsoleteEntries obsoleteEntries;
     private final long minAgeMillis;
     // Watched keys for which no hint was stored since they are watched.
-    private final LookupTable<StoredKey, Boolean> withoutHint = new LookupTable<>();
+    private final Set<StoredKey> withoutHint = new LinkedHashSet<>();
 
     /**
      * Creates the tombstones of a lane.
@@ -249,12 +250,12 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
 
     /** Starts watching whether a hint is stored for a key. */
     public void watch(StoredKey key) {
-        withoutHint.put(key, Boolean.TRUE);
+        withoutHint.add(key);
     }
 
     /** Returns whether no hint was stored for a key since it is watched; false if it is not watched. */
     public boolean hasStayedWithoutHint(StoredKey key) {
-        return withoutHint.get(key) != null;
+        return withoutHint.contains(key);
     }
 
     /** Stops watching a key. */
