@@ -29,21 +29,13 @@ public interface Transport extends AutoCloseable {
     boolean send(Address to, Frame frame);
 
     /**
-     * Returns the size of the largest frame. The core splits longer messages into several frames. The size must leave
-     * room for a header of up to 150 bytes.
+     * Returns the size of the largest frame. A message is one frame and may hold a whole record, so a node refuses to
+     * start unless this is 512 KiB more than {@code limits.record}. Leave more room: merging can exceed that limit.
      *
      * @return the size in bytes, which never changes; {@link Integer#MAX_VALUE} if there is no limit
      */
-    int maxFrameBytes();
-
-    /**
-     * Returns the most bytes that may be queued for one node. A longer message can never be sent completely, even in
-     * several frames.
-     *
-     * @return the size in bytes, which never changes; {@link Long#MAX_VALUE} if there is no limit
-     */
-    default long queueBytesMax() {
-        return Long.MAX_VALUE;
+    default int maxFrameBytes() {
+        return Integer.MAX_VALUE;
     }
 
     /**

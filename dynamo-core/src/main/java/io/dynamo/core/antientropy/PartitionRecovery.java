@@ -261,8 +261,8 @@ final class PartitionRecovery {
                 && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "node {}: the change waits, as some records of partition {} cannot be exchanged with {}; if"
-                            + " dynamo.chunks.dropped rises, raise limits.chunk-bytes, else see the logs of both",
+                    "node {}: the change waits, as some records of partition {} cannot be exchanged with {}; see the"
+                            + " logs of both",
                     antiEntropy.context.shared().self().id(),
                     partition,
                     peer.id());

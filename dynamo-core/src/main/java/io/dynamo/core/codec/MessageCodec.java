@@ -12,7 +12,6 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
-import io.dynamo.core.wire.Chunk;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
@@ -63,13 +62,6 @@ final class MessageCodec {
         return out.build().toByteArray();
     }
 
-    /** Encodes a message without envelope data and timeout, so that its bytes are the same each time it is sent. */
-    static byte[] encodeUntimed(Message message) {
-        Wire.Envelope.Builder out = Wire.Envelope.newBuilder();
-        encode(out, message);
-        return timed(out, 0).build().toByteArray();
-    }
-
     private static void encode(Wire.Envelope.Builder out, Message message) {
         if (message instanceof Message.Request request) {
             encodeRequest(out, request);
@@ -79,30 +71,9 @@ final class MessageCodec {
             out.setHandshake(HandshakeCodec.encode(handshake));
         } else if (message instanceof HandshakeResponse response) {
             out.setHandshakeResponse(HandshakeCodec.encode(response));
-        } else if (message instanceof Chunk chunk) {
-            out.setChunk(Wire.Chunk.newBuilder()
-                    .setTransfer(chunk.transfer())
-                    .setIndex(chunk.index())
-                    .setCount(chunk.count())
-                    .setTotal(chunk.total())
-                    .setTimeoutMicros(chunk.timeoutMicros())
-                    .setPiece(wrap(chunk.piece())));
         } else {
             MembershipCodec.encode(out, message);
         }
-    }
-
-    /** Sets the timeout of a request. A timeout of 0 is not encoded. */
-    private static Wire.Envelope.Builder timed(Wire.Envelope.Builder message, long micros) {
-        switch (message.getMessageCase()) {
-            case GET_REPLICA -> message.getGetReplicaBuilder().setTimeoutMicros(micros);
-            case PUT_REPLICA -> message.getPutReplicaBuilder().setTimeoutMicros(micros);
-            case COORDINATE_PUT -> message.getCoordinatePutBuilder().setTimeoutMicros(micros);
-            case LIST_KEYS -> message.getListKeysBuilder().setTimeoutMicros(micros);
-            case PROBE -> message.getProbeBuilder().setTimeoutMicros(micros);
-            default -> TreeMessageCodec.time(message, micros);
-        }
-        return message;
     }
 
     private static void encodeRequest(Wire.Envelope.Builder out, Message.Request request) {
@@ -241,11 +212,6 @@ final class MessageCodec {
         return new Envelope(in.getFrom(), in.getSession(), in.getPlacement(), in.getHeard(), message(in));
     }
 
-    /** The counterpart of {@link #encodeUntimed}. */
-    static Message decodeUntimed(byte[] bytes, long timeoutMicros) {
-        return message(timed(parse(bytes).toBuilder(), timeoutMicros).build());
-    }
-
     private static Wire.Envelope parse(byte[] bytes) {
         try {
             // Values may alias the array of the frame, which never changes, instead of being copied.
@@ -266,7 +232,6 @@ final class MessageCodec {
         return switch (in.getMessageCase()) {
             case HANDSHAKE -> HandshakeCodec.decode(in.getHandshake());
             case HANDSHAKE_RESPONSE -> HandshakeCodec.decode(in.getHandshakeResponse());
-            case CHUNK -> chunk(in.getChunk());
             case GET_REPLICA -> getReplica(in.getGetReplica());
             case GET_REPLICA_RESPONSE ->
                 new GetReplicaResponse(
@@ -309,16 +274,6 @@ final class MessageCodec {
             case PROBE_RESPONSE -> new ProbeResponse(in.getProbeResponse().getRequest());
             default -> TreeMessageCodec.message(in);
         };
-    }
-
-    private static Chunk chunk(Wire.Chunk in) {
-        return new Chunk(
-                in.getTransfer(),
-                in.getIndex(),
-                in.getCount(),
-                in.getTotal(),
-                in.getTimeoutMicros(),
-                in.getPiece().toByteArray());
     }
 
     private static GetReplicaRequest getReplica(Wire.GetReplicaRequest in) {

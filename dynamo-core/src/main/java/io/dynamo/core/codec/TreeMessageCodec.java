@@ -33,19 +33,6 @@ final class TreeMessageCodec {
 
     private TreeMessageCodec() {}
 
-    static void time(Wire.Envelope.Builder message, long micros) {
-        switch (message.getMessageCase()) {
-            case COMPARE_TREES -> message.getCompareTreesBuilder().setTimeoutMicros(micros);
-            case SUBTREES -> message.getSubtreesBuilder().setTimeoutMicros(micros);
-            case LEAF -> message.getLeafBuilder().setTimeoutMicros(micros);
-            case COMPARE_RECORD -> message.getCompareRecordBuilder().setTimeoutMicros(micros);
-            case RANGE -> message.getRangeBuilder().setTimeoutMicros(micros);
-            case SIZE -> message.getSizeBuilder().setTimeoutMicros(micros);
-            case PURGE -> message.getPurgeBuilder().setTimeoutMicros(micros);
-            default -> {}
-        }
-    }
-
     static void encodeRequest(Wire.Envelope.Builder out, Message.Request request) {
         if (request instanceof CompareTreesRequest compare) {
             Wire.CompareTreesRequest.Builder body = Wire.CompareTreesRequest.newBuilder()

@@ -102,7 +102,6 @@ public record NodeSettings(
      * @param inFlightMax the maximum number of concurrent operations on a node
      * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests of other nodes
      * @param cacheBytesMax the memory for decoded records
-     * @param chunks the limits of incomplete messages
      * @param hints the limits of hints
      * @param backgroundLatencyMax the 99th percentile of request latency above which background work slows down
      * @param backgroundBytesMax the memory for records that wait in background work
@@ -117,19 +116,9 @@ public record NodeSettings(
             int inFlightMax,
             int laneQueueMax,
             long cacheBytesMax,
-            Chunks chunks,
             Hints hints,
             Duration backgroundLatencyMax,
             long backgroundBytesMax) {}
-
-    /**
-     * The limits of messages of which some chunks are missing.
-     *
-     * @param bytesMax the memory for their chunks
-     * @param messagesMax the number of messages
-     * @param ageMax the time after the first chunk at which a message is dropped
-     */
-    public record Chunks(long bytesMax, int messagesMax, Duration ageMax) {}
 
     /**
      * The limits of hints (Dynamo §4.6).

@@ -198,23 +198,6 @@ final class Schema {
             "10000",
             "Maximum number of concurrent operations on a node, including writes forwarded by other nodes. "
                     + "Further ones fail with OverloadedException.");
-    static final SettingDefinition<Long> CHUNK_BYTES = SettingDefinition.computed(
-            "limits.chunk-bytes",
-            SettingType.bytes("1KiB", "64GiB"),
-            "64MiB, or four times limits.record if that is more",
-            "Memory for incomplete messages, which arrive in chunks because they are longer than a frame. "
-                    + "When it is full, the sender that uses most of it loses its oldest message. At least "
-                    + "limits.record.");
-    static final SettingDefinition<Integer> CHUNK_MESSAGES = SettingDefinition.of(
-            "limits.chunk-messages",
-            SettingType.number(1, 1_000_000),
-            "1024",
-            "Maximum number of incomplete messages. Above it, the sender with most of them loses its oldest.");
-    static final SettingDefinition<Duration> CHUNK_AGE = SettingDefinition.of(
-            "limits.chunk-age",
-            SettingType.duration("1ms", "1h"),
-            "10s",
-            "How long after its first chunk an incomplete message is dropped.");
     static final SettingDefinition<Integer> LANE_QUEUE = SettingDefinition.of(
             "limits.lane-queue",
             SettingType.number(16, 1_000_000),
@@ -432,9 +415,6 @@ final class Schema {
             SIBLINGS_MAX,
             LIMIT_CONTEXT,
             IN_FLIGHT,
-            CHUNK_BYTES,
-            CHUNK_MESSAGES,
-            CHUNK_AGE,
             LANE_QUEUE,
             CACHE_BYTES,
             HINTS_BYTES,

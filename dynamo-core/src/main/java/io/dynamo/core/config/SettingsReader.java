@@ -3,7 +3,6 @@ package io.dynamo.core.config;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.core.config.NodeSettings.AntiEntropy;
-import io.dynamo.core.config.NodeSettings.Chunks;
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Detector;
 import io.dynamo.core.config.NodeSettings.Hints;
@@ -19,8 +18,6 @@ import java.util.Optional;
 /** Converts flat settings to typed ones, and collects all problems. */
 public final class SettingsReader {
 
-    private static final long CHUNK_BYTES = 64 << 20;
-    private static final long CHUNK_RECORDS = 4;
     private static final long HINTS_IN_MEMORY = 64 << 20;
     private static final long HINTS_ON_DISK = 1 << 30;
 
@@ -154,7 +151,6 @@ public final class SettingsReader {
                 raw.read(Schema.IN_FLIGHT),
                 raw.read(Schema.LANE_QUEUE),
                 raw.read(Schema.CACHE_BYTES),
-                chunks(entireRecord),
                 hints(),
                 raw.read(Schema.BACKGROUND_P99_MAX),
                 raw.read(Schema.BACKGROUND_BYTES));
@@ -167,12 +163,6 @@ public final class SettingsReader {
         // Without anti-entropy, nothing else would bring the record to the missing replica.
         Optional<Duration> age = raw.read(Schema.ANTI_ENTROPY_INTERVAL).flatMap(every -> raw.read(Schema.HINTS_AGE));
         return new Hints(bytes, raw.read(Schema.HINTS_RATE), age);
-    }
-
-    private Chunks chunks(long entireRecord) {
-        long bytes = raw.find(Schema.CHUNK_BYTES).orElse(Math.max(CHUNK_BYTES, CHUNK_RECORDS * entireRecord));
-        inOrder(Schema.LIMIT_RECORD, entireRecord, Schema.CHUNK_BYTES, bytes);
-        return new Chunks(bytes, raw.read(Schema.CHUNK_MESSAGES), raw.read(Schema.CHUNK_AGE));
     }
 
     private Requests requests() {

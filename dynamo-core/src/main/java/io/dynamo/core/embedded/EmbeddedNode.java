@@ -21,7 +21,6 @@ import io.dynamo.core.client.TypedAsyncStore;
 import io.dynamo.core.client.TypedStore;
 import io.dynamo.core.client.UpdateQueue;
 import io.dynamo.core.client.WriteIdGenerator;
-import io.dynamo.core.codec.ChunkAssembler;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
@@ -231,15 +230,6 @@ public final class EmbeddedNode implements DynamoNode {
      */
     public HintQuota.Figures hints() {
         return core.hints();
-    }
-
-    /**
-     * Returns how many incomplete messages were dropped because chunks of them were missing.
-     *
-     * @return the counts since the start
-     */
-    public ChunkAssembler.Dropped droppedChunks() {
-        return core.droppedChunks();
     }
 
     /**

@@ -4,7 +4,6 @@ import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.RecoveryProgress;
-import io.dynamo.core.codec.ChunkAssembler;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats.Figures;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -48,9 +47,6 @@ public final class NodeMetrics implements MeterBinder {
         counter(registry, "dynamo.frames.too-old", "requests older than message.lifetime", tags, Figures::tooOld);
         counter(registry, "dynamo.siblings", "reads that found several versions", tags, Figures::siblings);
         counter(registry, "dynamo.read.repairs", "stale replicas repaired after a read", tags, Figures::repairs);
-        dropped(registry, tags, "limit", ChunkAssembler.Dropped::overLimit);
-        dropped(registry, tags, "age", ChunkAssembler.Dropped::expired);
-        dropped(registry, tags, "damage", ChunkAssembler.Dropped::damaged);
         counter(
                 registry,
                 "dynamo.clock.truncations",
@@ -236,14 +232,6 @@ public final class NodeMetrics implements MeterBinder {
         FunctionCounter.builder(name, node, one -> count.applyAsDouble(one.figures()))
                 .description(description)
                 .tags(tags)
-                .register(registry);
-    }
-
-    private void dropped(
-            MeterRegistry registry, Tags tags, String reason, ToDoubleFunction<ChunkAssembler.Dropped> value) {
-        FunctionCounter.builder("dynamo.chunks.dropped", node, one -> value.applyAsDouble(one.droppedChunks()))
-                .description("incomplete messages that were dropped")
-                .tags(tags.and("reason", reason))
                 .register(registry);
     }
 

@@ -2,7 +2,6 @@ package io.dynamo.core.link;
 
 import io.dynamo.api.MemberStatus;
 import io.dynamo.api.MemberStatus.State;
-import io.dynamo.core.codec.ChunkedMessage;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.peer.Peer;
@@ -21,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The link to one member: its session, latency and state. Thread: any. Latency estimates may lose an update in a race,
@@ -39,6 +40,7 @@ public final class PeerLink implements Peer {
         Transport transport();
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final byte[] NONE = {};
 
     /**
@@ -88,6 +90,7 @@ public final class PeerLink implements Peer {
     private volatile long placement;
     private volatile long smoothedNanos;
     private volatile long deviationNanos;
+    private final AtomicInteger longestRefusedBytes = new AtomicInteger();
     private final ResponseTracker responses = new ResponseTracker();
     // Set by the failure detector, read by the lanes.
     private volatile DetectorState state = DetectorState.unknown(0);
@@ -199,22 +202,26 @@ public final class PeerLink implements Peer {
                 new Envelope(sender.id(), receiver.session(), sender.placement(), receiver.heard(), message);
         MessageFrame frame = new MessageFrame(envelope);
         Transport transport = sender.transport();
-        int frameBytesMax = transport.maxFrameBytes();
-        // Without a limit nothing is encoded here, nor anywhere within one process.
-        if (frameBytesMax == Integer.MAX_VALUE || frame.bytes().length <= frameBytesMax) {
-            return transport.send(to, frame);
-        }
-        return send(transport, to, new ChunkedMessage(envelope, frameBytesMax));
+        return fits(frame, transport.maxFrameBytes()) && transport.send(to, frame);
     }
 
-    /** Sends the chunks in order: if one is refused, the last one was not sent and the message cannot arrive. */
-    private static boolean send(Transport transport, Address to, ChunkedMessage message) {
-        for (int index = 0; index < message.count(); index++) {
-            if (!transport.send(to, message.frame(index))) {
-                return false;
-            }
+    /** Warns of a frame that is too long, unless a longer one was reported. Without a limit, nothing is encoded. */
+    private boolean fits(MessageFrame frame, int bytesMax) {
+        if (bytesMax == Integer.MAX_VALUE || frame.bytes().length <= bytesMax) {
+            return true;
         }
-        return message.count() > 0;
+        int bytes = frame.bytes().length;
+        if (longestRefusedBytes.getAndAccumulate(bytes, Math::max) < bytes) {
+            LOG.warn(
+                    "node {}: cannot send {} bytes to {}, as a frame holds at most {}; probably merged siblings have"
+                            + " outgrown limits.record: raise the transport's limit on all nodes (for grpc,"
+                            + " transport.grpc.queue-bytes), then merge the siblings",
+                    sender.id(),
+                    bytes,
+                    id,
+                    bytesMax);
+        }
+        return false;
     }
 
     @Override

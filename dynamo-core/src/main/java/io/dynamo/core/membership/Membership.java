@@ -18,7 +18,6 @@ import io.dynamo.core.recovery.DataLossDetector;
 import io.dynamo.core.recovery.DirectoryHighWaterMarks;
 import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
-import io.dynamo.core.wire.Chunk;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
@@ -319,7 +318,7 @@ public final class Membership implements PeerLink.Sender {
      * @return false if it is about keys
      */
     public static boolean isFor(Message message) {
-        return !(message instanceof Message.Request || message instanceof Message.Response || message instanceof Chunk);
+        return !(message instanceof Message.Request || message instanceof Message.Response);
     }
 
     /**

@@ -1,19 +1,12 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.codec.ChunkAssembler;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.codec.MessageFrame;
-import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.runtime.Lane;
-import io.dynamo.core.wire.Chunk;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.spi.Frame;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.Transport;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,51 +14,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes incoming frames and passes their messages on. Messages that were sent in chunks are reassembled first.
+ * Decodes incoming frames and passes on the messages of members, and the few that others may send.
  *
- * <p>Thread: any. A message is passed on by the thread that received its frame, or handled its last chunk.
+ * <p>Thread: any. A message is passed on by the thread that received its frame.
  */
 final class FrameReceiver implements Transport.Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameReceiver.class);
 
-    private final NodeRuntime runtime;
     private final String id;
-    private final NodeSettings.Chunks limits;
     private final Predicate<String> isPeer;
     private final Consumer<Envelope> next;
-    private final Lane lane;
-    private final ChunkAssembler chunkAssembler;
-    private final LongAdder crowdedOut = new LongAdder();
-    // The bytes of the chunks that wait for the lane, as the queue of this lane is not bounded.
-    private final AtomicLong waitingBytes = new AtomicLong();
-    private boolean isArmed;
     // The node that asked to join last. It may connect, and be told why it cannot join.
     private volatile String joining = "";
 
-    /**
-     * Creates the receiver of a node.
-     *
-     * @param runtime the runtime of the node
-     * @param settings the settings of the node
-     * @param isPeer returns whether a node id is that of another member; only their messages are accepted
-     * @param next receives every message
-     * @param broken receives an unexpected failure of the lane
-     */
-    FrameReceiver(
-            NodeRuntime runtime,
-            NodeSettings settings,
-            Predicate<String> isPeer,
-            Consumer<Envelope> next,
-            Consumer<Throwable> broken) {
-        this.runtime = runtime;
-        this.id = settings.nodeId();
-        this.limits = settings.limits().chunks();
+    /** {@code isPeer} returns whether a node id is that of another member. */
+    FrameReceiver(String id, Predicate<String> isPeer, Consumer<Envelope> next) {
+        this.id = id;
         this.isPeer = isPeer;
         this.next = next;
-        this.lane = new Lane(runtime, () -> {}, broken);
-        this.chunkAssembler = new ChunkAssembler(new ChunkAssembler.Limits(
-                limits.bytesMax(), limits.messagesMax(), limits.ageMax().toNanos()));
     }
 
     @Override
@@ -119,48 +86,8 @@ final class FrameReceiver implements Transport.Receiver {
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
             LOG.debug("node {}: dropped a frame of '{}': no member", id, ForeignText.shown(envelope.from()));
-        } else if (envelope.message() instanceof Chunk chunk) {
-            receive(envelope, chunk);
         } else {
             next.accept(envelope);
         }
-    }
-
-    private void receive(Envelope envelope, Chunk chunk) {
-        long bytes = ChunkAssembler.cost(chunk);
-        if (waitingBytes.addAndGet(bytes) > limits.bytesMax()) {
-            waitingBytes.addAndGet(-bytes);
-            crowdedOut.increment();
-            return;
-        }
-        lane.execute(() -> {
-            waitingBytes.addAndGet(-bytes);
-            Envelope whole = chunkAssembler.take(envelope, chunk, runtime.nanoTime());
-            expireLater();
-            if (whole != null) {
-                next.accept(whole);
-            }
-        });
-    }
-
-    /** Drops incomplete messages after their maximum age, even if no more chunks arrive. */
-    private void expireLater() {
-        if (isArmed || chunkAssembler.isEmpty()) {
-            return;
-        }
-        isArmed = true;
-        runtime.schedule(
-                limits.ageMax().toNanos(),
-                () -> lane.execute(() -> {
-                    isArmed = false;
-                    chunkAssembler.expire(runtime.nanoTime());
-                    expireLater();
-                }));
-    }
-
-    /** Returns how many incomplete messages were dropped, by reason. */
-    ChunkAssembler.Dropped dropped() {
-        ChunkAssembler.Dropped dropped = chunkAssembler.dropped();
-        return new ChunkAssembler.Dropped(dropped.overLimit() + crowdedOut.sum(), dropped.expired(), dropped.damaged());
     }
 }

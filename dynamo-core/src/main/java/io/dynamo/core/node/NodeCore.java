@@ -7,7 +7,6 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.admission.OperationLimit;
-import io.dynamo.core.codec.ChunkAssembler;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
@@ -103,7 +102,7 @@ public final class NodeCore {
                 new MembershipCallbacks(
                         control::execute, problem::set, recovery, this::removeStaleData, () -> lanes(), events)));
         this.filter = new RequestFilter(membership, stats);
-        this.receiver = new FrameReceiver(runtime(), settings, membership::isOther, this::receive, this::broken);
+        this.receiver = new FrameReceiver(settings.nodeId(), membership::isOther, this::receive);
         this.hints = new HintQuota(settings.limits().hints().bytesMax());
         PeerContext shared = peerContext();
         ReplicaContext replicas = new ReplicaContext(
@@ -462,11 +461,6 @@ public final class NodeCore {
     /** Returns for each member the number of partitions in which tombstones cannot be purged before it answers. */
     public Map<String, Integer> purgeBlocked() {
         return lanes.purgeBlocked();
-    }
-
-    /** Returns how many incomplete messages were dropped. */
-    public ChunkAssembler.Dropped droppedChunks() {
-        return receiver.dropped();
     }
 
     public NodeContext context() {

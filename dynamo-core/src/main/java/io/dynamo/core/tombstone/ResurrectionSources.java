@@ -16,7 +16,7 @@ import java.util.List;
  * <li>records left on a node that is no owner any more: it may become one again.
  * </ul>
  *
- * <p>Frames and incomplete chunked messages in the network cannot be checked. The round waits until they are too old.
+ * <p>Frames in the network cannot be checked. The round waits until they are too old.
  * Write ids contain no versions, and retries are rejected before a record is old enough to be purged.
  */
 final class ResurrectionSources {

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class InProcessNetwork {
 
     private static final int DEFAULT_QUEUE_FRAMES_MAX = 65_536;
-    private static final int ENCODED_FRAME_BYTES_MAX = 4 << 20;
     private static final int FIRST_FREE_PORT = 49_152;
     private static final int LAST_PORT = 65_535;
 
@@ -89,17 +88,8 @@ public final class InProcessNetwork {
         return listening.get(address);
     }
 
-    int maxFrameBytes() {
-        return encoded ? ENCODED_FRAME_BYTES_MAX : Integer.MAX_VALUE;
-    }
-
-    /** Returns the frame as the receiver gets it, or null if it is too long. */
-    @Nullable
+    /** Returns the frame as the receiver gets it. */
     Frame carry(Frame frame) {
-        if (!encoded) {
-            return frame;
-        }
-        byte[] bytes = frame.bytes();
-        return bytes.length > ENCODED_FRAME_BYTES_MAX ? null : Frame.of(bytes);
+        return encoded ? Frame.of(frame.bytes()) : frame;
     }
 }

@@ -64,13 +64,7 @@ final class InProcessTransport implements Transport {
             return false;
         }
         InProcessTransport peer = network.find(to);
-        Frame carried = peer == null ? null : network.carry(frame);
-        return peer != null && carried != null && peer.offer(carried);
-    }
-
-    @Override
-    public int maxFrameBytes() {
-        return network.maxFrameBytes();
+        return peer != null && peer.offer(network.carry(frame));
     }
 
     @Override

@@ -48,7 +48,6 @@ public sealed interface Message
                 Ballot,
                 BallotResponse,
                 JoinRequest,
-                Chunk,
                 Message.Request,
                 Message.Response {
 

@@ -65,12 +65,12 @@ final class ReferenceText {
                     "true",
                     "Whether the same port serves clients outside the cluster (dynamo.v1.KeyValue and Admin)."),
             List.of("transport.grpc.io-threads", "1", "Event loops of this node."),
-            List.of("transport.grpc.max-frame", "8MiB", "Longest frame. Longer messages are sent in chunks."),
             List.of("transport.grpc.queue-frames", "65536", "Maximum number of frames waiting for one peer."),
             List.of(
                     "transport.grpc.queue-bytes",
                     "16MiB",
-                    "Maximum number of bytes waiting for one peer; at least the longest message."),
+                    "Maximum number of bytes waiting for one peer, and the longest frame. The same on all nodes, from 512KiB above "
+                            + "limits.record to 1GiB."),
             List.of("transport.grpc.keepalive", "10s", "Idle time after which a connection is probed; at least 10s."),
             List.of("transport.grpc.keepalive-timeout", "5s", "Timeout of such a probe."),
             List.of(

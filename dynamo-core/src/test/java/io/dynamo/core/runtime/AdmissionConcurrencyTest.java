@@ -1,10 +1,10 @@
 package io.dynamo.core.runtime;
 
-import org.junit.jupiter.api.Tag;
 import io.dynamo.core.admission.OperationLimit;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The count of {@link OperationLimit} is linearizable. */

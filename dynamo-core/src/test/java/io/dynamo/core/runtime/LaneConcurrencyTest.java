@@ -1,6 +1,5 @@
 package io.dynamo.core.runtime;
 
-import org.junit.jupiter.api.Tag;
 import io.dynamo.spi.NodeRuntime;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -8,6 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lane runs every task, one at a time, and those of one thread in order. */

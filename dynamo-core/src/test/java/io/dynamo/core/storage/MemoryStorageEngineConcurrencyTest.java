@@ -1,6 +1,5 @@
 package io.dynamo.core.storage;
 
-import org.junit.jupiter.api.Tag;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -9,6 +8,7 @@ import java.util.Map;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the memory engine is linearizable: reads and writes of a key, and scans, which see whole batches. */

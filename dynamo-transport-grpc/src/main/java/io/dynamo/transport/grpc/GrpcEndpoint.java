@@ -87,7 +87,7 @@ final class GrpcEndpoint {
         this.settings = settings;
         this.identity = identity;
         credentials = new Credentials(settings.tls(), log, callers);
-        frameStreamService = FrameStreamService.carrying(settings.maxFrameBytes());
+        frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
         clients = new RemoteServices(settings.tls().admins());
         loops = new EventLoops(identity.node(), settings.ioThreads());
         slow = slowThread(identity.node());
@@ -209,7 +209,7 @@ final class GrpcEndpoint {
 
     private NettyServerBuilder harden(NettyServerBuilder builder) {
         builder.flowControlWindow(Dialer.WINDOW_BYTES)
-                .maxInboundMessageSize(settings.maxFrameBytes() + BATCH_BYTES_EXTRA)
+                .maxInboundMessageSize(settings.queueBytesMax() + BATCH_BYTES_EXTRA)
                 .maxInboundMetadataSize(GrpcTransport.METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)

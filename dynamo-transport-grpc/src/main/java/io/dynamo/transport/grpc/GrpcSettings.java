@@ -15,9 +15,8 @@ import java.util.stream.Stream;
  * @param port the port to listen on; 0 lets the system choose
  * @param clients whether clients outside the cluster are served
  * @param ioThreads the number of event loops
- * @param maxFrameBytes the size of the largest frame
  * @param queueFramesMax the number of frames that may be queued for one peer
- * @param queueBytesMax the number of bytes that may be queued for one peer
+ * @param queueBytesMax the number of bytes that may be queued for one peer, and so the largest frame
  * @param keepalive the time without traffic after which a connection is tested with a ping
  * @param keepaliveTimeout the time to wait for the answer to that ping
  * @param connectTimeout the time limit for a TCP connection to a peer, and then for its first answer
@@ -31,9 +30,8 @@ record GrpcSettings(
         int port,
         boolean clients,
         int ioThreads,
-        int maxFrameBytes,
         int queueFramesMax,
-        long queueBytesMax,
+        int queueBytesMax,
         Duration keepalive,
         Duration keepaliveTimeout,
         Duration connectTimeout,
@@ -41,8 +39,8 @@ record GrpcSettings(
         Duration reconnectMax,
         Tls tls) {
 
-    /** A larger frame would delay all frames queued after it. The core splits longer messages into several frames. */
-    private static final int FRAME_BYTES_LIMIT = 256 << 20;
+    /** A frame is one array. */
+    private static final int QUEUE_BYTES_LIMIT = 1 << 30;
 
     /** gRPC silently raises shorter intervals to ten seconds. */
     private static final Duration KEEPALIVE_MIN = Duration.ofSeconds(10);
@@ -74,11 +72,6 @@ record GrpcSettings(
                     "the address at which other nodes reach this one; to listen on all addresses, set"
                             + " transport.grpc.bind = " + host);
         }
-        long maxFrame = config.bytes("max-frame", 8 << 20, 1 << 10);
-        if (maxFrame > FRAME_BYTES_LIMIT) {
-            config.refuse("max-frame", "a size from 1KiB to 256MiB");
-            maxFrame = FRAME_BYTES_LIMIT;
-        }
         String bind = config.text("bind", host);
         Tls tls = readTls(config);
         boolean isRiskAccepted = config.flag("insecure", false);
@@ -89,9 +82,8 @@ record GrpcSettings(
                 (int) config.number("port", 7101, 0, 65_535),
                 config.flag("clients", true),
                 (int) config.number("io-threads", 1, 1, 64),
-                (int) maxFrame,
                 (int) config.number("queue-frames", 65_536, 1, 1 << 24),
-                config.bytes("queue-bytes", Math.max(16 << 20, maxFrame), maxFrame),
+                queueBytes(config),
                 keepalive(config),
                 config.duration("keepalive-timeout", Duration.ofSeconds(5)),
                 config.duration("connect-timeout", Duration.ofSeconds(2)),
@@ -114,6 +106,14 @@ record GrpcSettings(
         } catch (UnknownHostException e) {
             config.refuse(key, "an address of this machine, or a name that it can resolve");
         }
+    }
+
+    private static int queueBytes(PluginConfig config) {
+        long bytes = config.bytes("queue-bytes", 16 << 20, 1 << 10);
+        if (bytes > QUEUE_BYTES_LIMIT) {
+            config.refuse("queue-bytes", "a size from 1KiB to 1GiB");
+        }
+        return (int) Math.min(bytes, QUEUE_BYTES_LIMIT);
     }
 
     private static Duration reconnectMax(PluginConfig config) {

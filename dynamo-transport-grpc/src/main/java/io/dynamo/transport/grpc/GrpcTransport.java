@@ -67,11 +67,7 @@ final class GrpcTransport implements Transport {
     @Override
     public boolean send(Address to, Frame frame) {
         GrpcEndpoint open = endpoint;
-        if (open == null) {
-            return false;
-        }
-        byte[] bytes = frame.bytes();
-        return bytes.length <= settings.maxFrameBytes() && open.peer(to).offer(bytes);
+        return open != null && open.peer(to).offer(frame.bytes());
     }
 
     @Override
@@ -81,11 +77,6 @@ final class GrpcTransport implements Transport {
 
     @Override
     public int maxFrameBytes() {
-        return settings.maxFrameBytes();
-    }
-
-    @Override
-    public long queueBytesMax() {
         return settings.queueBytesMax();
     }
 

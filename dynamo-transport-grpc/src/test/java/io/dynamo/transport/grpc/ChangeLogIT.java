@@ -19,14 +19,12 @@ class ChangeLogIT {
     void record_thatIsTooLongToBeCopied_isAWarning() {
         DynamoConfig config = DynamoConfig.empty()
                 .with("transport.type", "grpc")
-                .with("transport.grpc.max-frame", "64KiB")
+                .with("transport.grpc.queue-bytes", "1536KiB")
                 .with("cluster.partitions", 4)
                 .with("quorum.w", 1)
-                .with("limits.value", "64KiB")
-                .with("limits.record", "80KiB")
-                .with("limits.chunk-bytes", "100KiB");
+                .with("limits.record", "1MiB");
         try (LocalCluster cluster = DynamoNode.local(2, config);
-                CapturedLog log = new CapturedLog("io.dynamo.core.antientropy")) {
+                CapturedLog log = new CapturedLog("io.dynamo.core")) {
             cluster.kill("b");
             putLongValue(cluster.node("a"));
             cluster.kill("a");
@@ -37,12 +35,13 @@ class ChangeLogIT {
 
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(log.warnings())
-                            .anyMatch(line -> line.contains("the change waits") && line.contains("chunks.dropped")));
+                            .anyMatch(line -> line.contains("the change waits"))
+                            .anyMatch(line -> line.contains("a frame holds at most 1572864")));
         }
     }
 
     private static void putLongValue(DynamoNode node) {
-        node.store("notes", Codec.bytes(), Reconciler.siblings()).put("long", new byte[60_000], Context.none());
+        node.store("notes", Codec.bytes(), Reconciler.siblings()).put("long", new byte[1_000_000], Context.none());
     }
 
     @Test

@@ -18,11 +18,10 @@ class GrpcSettingsTest {
                 .filter(found -> found.name().equals("grpc"))
                 .findFirst()
                 .orElseThrow();
-        PluginConfig config = GrpcTransports.config("max-frame", "1MiB");
+        PluginConfig config = GrpcTransports.config("queue-bytes", "1MiB");
         try (Transport transport = provider.create(config, new Identity("red", "a"))) {
             assertThat(config.problems()).isEmpty();
             assertThat(transport.maxFrameBytes()).isEqualTo(1 << 20);
-            assertThat(transport.queueBytesMax()).isEqualTo(16 << 20);
         }
     }
 
@@ -34,7 +33,6 @@ class GrpcSettingsTest {
         assertThat(settings.host()).isEqualTo("127.0.0.1");
         assertThat(settings.bind()).isEqualTo("127.0.0.1");
         assertThat(settings.port()).isEqualTo(7101);
-        assertThat(settings.maxFrameBytes()).isEqualTo(8 << 20);
         assertThat(settings.queueBytesMax()).isEqualTo(16 << 20);
         assertThat(settings.tls().enabled()).isFalse();
     }
@@ -44,8 +42,8 @@ class GrpcSettingsTest {
         PluginConfig config = GrpcTransports.config(
                 "tls.cert",
                 "a.pem",
-                "max-frame",
-                "1GiB",
+                "queue-bytes",
+                "2GiB",
                 "pot",
                 "1",
                 "io-threads",
@@ -58,7 +56,7 @@ class GrpcSettingsTest {
         assertThat(String.join("\n", config.problems()))
                 .contains("transport.grpc.tls.key (not set; transport.grpc.tls is given at test)")
                 .contains("transport.grpc.tls.trust (not set; transport.grpc.tls is given at test)")
-                .contains("transport.grpc.max-frame = 1GiB")
+                .contains("transport.grpc.queue-bytes = 2GiB")
                 .contains("transport.grpc.io-threads = 0")
                 .contains("transport.grpc.keepalive = 2s")
                 .contains(

@@ -95,8 +95,8 @@ class GrpcTransportIT {
     @Test
     void send_toAStalledReceiver_isBoundedInBytes() throws Exception {
         CountDownLatch stalled = new CountDownLatch(1);
-        try (GrpcTransport from = GrpcTransports.open("red", "a", "queue-bytes", "1MiB", "max-frame", "64KiB");
-                GrpcTransport slow = GrpcTransports.open("red", "b", "max-frame", "64KiB")) {
+        try (GrpcTransport from = GrpcTransports.open("red", "a", "queue-bytes", "1MiB");
+                GrpcTransport slow = GrpcTransports.open("red", "b", "queue-bytes", "64KiB")) {
             from.start(frame -> {});
             Address to = slow.start(frame -> {
                 try {
@@ -247,7 +247,7 @@ class GrpcTransportIT {
     void message_largerThanTheFramesOfThisNode_endsItsStreamUnread() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport from = GrpcTransports.open("red", "a");
-                GrpcTransport to = GrpcTransports.open("red", "b", "max-frame", "64KiB")) {
+                GrpcTransport to = GrpcTransports.open("red", "b", "queue-bytes", "64KiB")) {
             from.start(frame -> {});
             Address address = to.start(traffic);
             ManagedChannel channel = NettyChannelBuilder.forAddress(address.host(), address.port())

@@ -66,11 +66,6 @@ final class FaultyTransport implements Transport {
     }
 
     @Override
-    public long queueBytesMax() {
-        return inner.queueBytesMax();
-    }
-
-    @Override
     public String problem(Address to) {
         return inner.problem(to);
     }

@@ -58,11 +58,6 @@ final class MemoryTransport implements Transport {
     }
 
     @Override
-    public int maxFrameBytes() {
-        return Integer.MAX_VALUE;
-    }
-
-    @Override
     public void close() {
         LISTENING.remove(place, this);
         deliveries.shutdownNow();

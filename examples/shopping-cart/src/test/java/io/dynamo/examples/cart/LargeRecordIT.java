@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests records that are larger than a gRPC frame, between three nodes over real connections. */
+/** Tests records of one and two megabytes, between three nodes over real connections. */
 class LargeRecordIT {
 
     private static final List<String> IDS = List.of("a", "b", "c");
@@ -28,10 +28,8 @@ class LargeRecordIT {
     @BeforeEach
     void open() {
         int firstPort = FreePorts.inARow(IDS.size());
-        DynamoConfig shared = DynamoConfig.empty()
-                .with("transport.type", "grpc")
-                .with("transport.grpc.max-frame", "16KiB")
-                .with("cluster.ready-timeout", "60s");
+        DynamoConfig shared =
+                DynamoConfig.empty().with("transport.type", "grpc").with("cluster.ready-timeout", "60s");
         for (int i = 0; i < IDS.size(); i++) {
             shared = shared.with("cluster.members." + i + ".id", IDS.get(i))
                     .with("cluster.members." + i + ".host", "127.0.0.1")
@@ -69,7 +67,7 @@ class LargeRecordIT {
     }
 
     @Test
-    void recordOfManyFrames_isWrittenAndReadWhole() {
+    void largeRecord_isWrittenAndReadWhole() {
         String large = "0123456789abcdef".repeat(60_000);
 
         notes(0).put("k", large, Context.none(), Option.w(3), PATIENTLY);

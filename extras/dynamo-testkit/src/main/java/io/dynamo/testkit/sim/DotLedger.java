@@ -1,7 +1,6 @@
 package io.dynamo.testkit.sim;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.core.codec.ChunkAssembler;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
@@ -11,8 +10,6 @@ import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
-import io.dynamo.core.wire.Chunk;
-import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -34,12 +31,9 @@ import java.util.function.LongSupplier;
 /** Records every version that nodes send or store, by its dot. Checks that a dot never identifies two writes (I9). */
 final class DotLedger {
 
-    private static final ChunkAssembler.Limits CHUNKS = new ChunkAssembler.Limits(64 << 20, 10_000, Long.MAX_VALUE);
-
     final List<String> violations = new ArrayList<>();
     private final TreeMap<Dot, Version> byDot = new TreeMap<>();
     private final Map<WriteId, List<Dot>> byWrite = new TreeMap<>();
-    private final Map<String, ChunkAssembler> chunks = new TreeMap<>();
     private final Map<String, List<CausalContext>> handedOff = new TreeMap<>();
     private final Map<String, List<Version>> expiring = new TreeMap<>();
     private final Map<String, List<Version>> byValue = new TreeMap<>();
@@ -64,19 +58,7 @@ final class DotLedger {
 
     /** Records the versions in a frame. */
     void sent(String from, String to, Frame frame) {
-        Envelope envelope = MessageFrame.open(frame);
-        if (envelope.message() instanceof Chunk chunk) {
-            Envelope whole = chunks.computeIfAbsent(from + "/" + to, link -> new ChunkAssembler(CHUNKS))
-                    .take(envelope, chunk, 0);
-            if (whole != null) {
-                sent(from, to, whole.message());
-            }
-        } else {
-            sent(from, to, envelope.message());
-        }
-    }
-
-    private void sent(String from, String to, Message message) {
+        Message message = MessageFrame.open(frame).message();
         if (message instanceof CoordinatePutRequest put) {
             coordinationChecker.forwarded(from, to, put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {

@@ -247,20 +247,8 @@ final class Profiles {
         }
         boolean isPurging = growing.happens(0.3);
         SimulationProfile base = directed(kinds);
-        SimulationProfile.Network network = base.network();
         int clients = isPurging ? 1 + growing.below(3) : base.workload().clients();
-        // The request to join is sent in one frame.
-        return base.with(new SimulationProfile.Network(
-                        network.loss(),
-                        network.duplicates(),
-                        network.delayMin(),
-                        network.delayMax(),
-                        network.slow(),
-                        network.inOrder(),
-                        network.encoded(),
-                        network.reportedFailed(),
-                        SimulationProfile.calm().network().frameBytesMax()))
-                .with(shape)
+        return base.with(shape)
                 .with(new SimulationProfile.Faults(
                         kinds, Duration.ofSeconds(1), Duration.ofSeconds(isPurging ? 30 : 3 + growing.below(12))))
                 .with(new SimulationProfile.Workload(
@@ -412,7 +400,7 @@ final class Profiles {
     }
 
     private SimulationProfile.Network network() {
-        return new SimulationProfile.Network(
+        SimulationProfile.Network network = new SimulationProfile.Network(
                 random.happens(0.5) ? 0.3 * random.nextDouble() * random.nextDouble() : 0,
                 random.happens(0.5) ? 0.5 * random.nextDouble() : 0,
                 Duration.ofNanos(100_000),
@@ -420,8 +408,12 @@ final class Profiles {
                 random.happens(0.5) ? 0.05 * random.nextDouble() : 0,
                 random.happens(0.3),
                 0.1,
-                random.happens(0.3) ? 0.1 * random.nextDouble() : 0,
-                random.happens(0.2) ? (int) random.between(300, 2_048) : 4 << 20);
+                random.happens(0.3) ? 0.1 * random.nextDouble() : 0);
+        // Unused draws: without them, every seed in found-seeds.txt would describe another run.
+        if (random.happens(0.2)) {
+            random.between(300, 2_048);
+        }
+        return network;
     }
 
     private SimulationProfile.Disk disk(double failedWrites, double failedReads, double corruptReads) {

@@ -71,7 +71,6 @@ final class SimulatedSettings {
                         profile.bounds().inFlightMax(),
                         4_096,
                         64 << 10,
-                        new NodeSettings.Chunks(64 << 10, 64, Duration.ofSeconds(2)),
                         new NodeSettings.Hints(1 << 20, 1 << 20, Optional.empty()),
                         Duration.ofMillis(50),
                         64 << 10),

@@ -57,7 +57,6 @@ public record SimulationProfile(
      * @param inOrder whether the frames between two nodes stay in order
      * @param encoded the share of frames that are encoded to bytes
      * @param reportedFailed the share of frames that are reported as not sent, although they may arrive
-     * @param frameBytesMax the longest frame; longer messages are sent in chunks. Fixed for the life of a cluster
      */
     public record Network(
             double loss,
@@ -67,8 +66,7 @@ public record SimulationProfile(
             double slow,
             boolean inOrder,
             double encoded,
-            double reportedFailed,
-            int frameBytesMax) {
+            double reportedFailed) {
 
         private void check() {
             FaultRanges.checkShare("network.loss", loss);
@@ -77,7 +75,6 @@ public record SimulationProfile(
             FaultRanges.checkShare("network.slow", slow);
             FaultRanges.checkShare("network.encoded", encoded);
             FaultRanges.checkShare("network.reportedFailed", reportedFailed);
-            FaultRanges.check("network.frameBytesMax", frameBytesMax, 256, 64 << 20);
         }
     }
 
@@ -281,7 +278,7 @@ public record SimulationProfile(
     public static SimulationProfile calm() {
         return new SimulationProfile(
                 new Shape(3, 3, 2, 2, 4, true, 0.1),
-                new Network(0, 0, Duration.ofNanos(200_000), Duration.ofMillis(2), 0, false, 0.1, 0, 4 << 20),
+                new Network(0, 0, Duration.ofNanos(200_000), Duration.ofMillis(2), 0, false, 0.1, 0),
                 new Disk(Duration.ofNanos(50_000), Duration.ofMillis(2), 0, 0, 0, 0),
                 new Clocks(Duration.ZERO, 0),
                 new Faults(EnumSet.noneOf(FaultKind.class), Duration.ofSeconds(1), Duration.ofSeconds(3)),

@@ -25,7 +25,6 @@ final class VirtualNetwork {
     private final Map<Long, Long> clogged = new TreeMap<>();
     private final Map<Integer, Integer> slowness = new TreeMap<>();
     private final Map<Long, Long> lastArrival = new TreeMap<>();
-    private final int frameBytesMax;
     private long latestArrivalNanos;
     private SimulationProfile.Network profile;
     private Tap tap = (from, to, frame) -> {};
@@ -35,7 +34,6 @@ final class VirtualNetwork {
         this.scheduler = scheduler;
         this.random = scheduler.random("network");
         this.profile = profile;
-        this.frameBytesMax = profile.frameBytesMax();
     }
 
     /** Observes every frame that is sent. */
@@ -189,14 +187,7 @@ final class VirtualNetwork {
 
         @Override
         public boolean send(Address to, Frame frame) {
-            return runtime.isAlive()
-                    && frame.bytes().length <= maxFrameBytes()
-                    && VirtualNetwork.this.send(address.port(), to.port(), frame);
-        }
-
-        @Override
-        public int maxFrameBytes() {
-            return frameBytesMax;
+            return runtime.isAlive() && VirtualNetwork.this.send(address.port(), to.port(), frame);
         }
 
         @Override

@@ -112,6 +112,40 @@ class LimitsTest {
     }
 
     @Test
+    void record_mergedBeyondItsLimit_reachesAllReplicas() {
+        try (TestCluster cluster = withThreeFullSiblings()) {
+            cluster.repair("k");
+
+            for (String node : List.of("a", "b", "c")) {
+                assertThat(cluster.values(node, "k")).hasSize(3);
+            }
+        }
+    }
+
+    @Test
+    void record_mergedBeyondAFrame_isNotSentAndLosesNoSibling() {
+        try (TestCluster cluster = withThreeFullSiblings()) {
+            cluster.network.frameBytesMax = 8_000;
+
+            cluster.repair("k");
+
+            assertThat(cluster.values("b", "k")).hasSize(1);
+            assertThat(cluster.text("a").get("k", Option.r(3)).siblings()).hasSize(3);
+        }
+    }
+
+    /** Each of three replicas has accepted another value that fills the record. */
+    private static TestCluster withThreeFullSiblings() {
+        TestCluster cluster = TestCluster.of(3, "limits.value", "4KiB", "limits.record", "4KiB");
+        cluster.network.lose(message -> true);
+        for (String node : List.of("a", "b", "c")) {
+            cluster.text(node).put("k", node.repeat(3_500), Context.none(), Option.w(1));
+        }
+        cluster.network.heal();
+        return cluster;
+    }
+
+    @Test
     void valueOrKeyTooLarge_namesLimitAndSize() {
         try (TestCluster cluster = TestCluster.of(1, "limits.value", "1KiB", "limits.key", "16B")) {
             assertThatThrownBy(() -> cluster.text("a").put("k", "x".repeat(1025), Context.none()))

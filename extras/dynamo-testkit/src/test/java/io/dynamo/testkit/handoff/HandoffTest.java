@@ -1,6 +1,5 @@
 package io.dynamo.testkit.handoff;
 
-import org.junit.jupiter.api.Tag;
 import static io.dynamo.testkit.handoff.HintsTest.hint;
 import static io.dynamo.testkit.handoff.HintsTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -4,7 +4,6 @@ import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.core.wire.Chunk;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
@@ -28,10 +27,6 @@ public final class TestNetwork {
     public record Sent(String from, String to, Envelope envelope) {
         public Message message() {
             return envelope.message();
-        }
-
-        public boolean isChunk(int index) {
-            return message() instanceof Chunk chunk && chunk.index() == index;
         }
 
         public boolean is(Class<? extends Message> type) {

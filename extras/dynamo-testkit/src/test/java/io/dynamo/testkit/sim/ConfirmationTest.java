@@ -106,8 +106,8 @@ class ConfirmationTest extends GrowingCluster {
     /** Frames take so long that writes to each partition are on their way at any moment. */
     @Test
     void partitions_thatNeverRest_areConfirmedToo() {
-        SimulationProfile.Network slow = new SimulationProfile.Network(
-                0, 0, Duration.ofMillis(20), Duration.ofMillis(60), 0, false, 0, 0, 4 << 20);
+        SimulationProfile.Network slow =
+                new SimulationProfile.Network(0, 0, Duration.ofMillis(20), Duration.ofMillis(60), 0, false, 0, 0);
         open(profile(3, 3).with(slow));
         for (int key = 0; key < KEYS; key++) {
             overwriteForEver("k" + key, Duration.ofMillis(1));

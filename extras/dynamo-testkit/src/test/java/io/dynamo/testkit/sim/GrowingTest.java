@@ -207,7 +207,7 @@ class GrowingTest extends GrowingCluster {
     @Test
     void join_alsoWhereFramesTakeLong() {
         Duration delay = Duration.ofMillis(250);
-        open(SimulationProfile.calm().with(new SimulationProfile.Network(0, 0, delay, delay, 0, false, 0, 0, 4 << 20)));
+        open(SimulationProfile.calm().with(new SimulationProfile.Network(0, 0, delay, delay, 0, false, 0, 0)));
         cluster.join();
         assertThat(cluster.runUntil(() -> cluster.members().latest().present().size() == 4, SECOND.multipliedBy(3)))
                 .isTrue();

@@ -31,7 +31,7 @@ class HintCheckerTest {
     private static final SimulationProfile.Shape SHAPE = new SimulationProfile.Shape(5, 3, 2, 2, 2, true, 0);
     private static final SimulationProfile CALM = SimulationProfile.calm().with(SHAPE);
     private static final SimulationProfile ROUGH = CALM.with(new SimulationProfile.Network(
-            0.1, 0.1, Duration.ofNanos(200_000), Duration.ofMillis(20), 0.02, false, 0.1, 0.05, 4 << 20));
+            0.1, 0.1, Duration.ofNanos(200_000), Duration.ofMillis(20), 0.02, false, 0.1, 0.05));
 
     private static VersionSet set(int number) {
         Dot dot = new Dot(new Actor(1, 2, number), 1);

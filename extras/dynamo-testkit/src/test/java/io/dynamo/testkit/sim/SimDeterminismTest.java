@@ -1,6 +1,5 @@
 package io.dynamo.testkit.sim;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,11 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the same seed gives the same run, byte for byte: twice in one JVM, in JVMs with other hash codes, and on a
- * newer JDK. 
+ * newer JDK.
  */
 @Tag("deep")
 @Tag("nightly")

@@ -1,6 +1,5 @@
 package io.dynamo.testkit.sim;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -15,8 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Simulates clusters with faults and checks all invariants; docs/simulation.md says how to run other seeds. */
 class SimSafetyTest {
-
-    
 
     @Test
     @Tag("sampled")

@@ -78,7 +78,7 @@ final class Transcript {
                 SimulationProfile.calm()
                         .with(bounds)
                         .with(new SimulationProfile.Shape(nodes, 3, 2, 2, 4, true, 0))
-                        .with(new SimulationProfile.Network(0, 0, DISTANCE, DISTANCE, 0, true, 0, 0, 4 << 20))
+                        .with(new SimulationProfile.Network(0, 0, DISTANCE, DISTANCE, 0, true, 0, 0))
                         .with(new SimulationProfile.Disk(
                                 Duration.ofNanos(200_000), Duration.ofNanos(200_000), 0, 0, 0, 0)));
         for (String id : cluster.ids()) {
