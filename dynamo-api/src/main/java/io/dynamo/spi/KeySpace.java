@@ -14,15 +14,5 @@ public enum KeySpace {
     /** Hints: writes stored for other nodes until these are reachable (Dynamo §4.6). */
     HINTS,
     /** Digests of the records in the order of the Merkle trees (Dynamo §4.7). */
-    MERKLE;
-
-    /**
-     * Returns whether this key space can be rebuilt from the others. An engine creates a missing derived key space,
-     * empty, when it opens an older database. If any other key space is missing, data was lost.
-     *
-     * @return true for {@link #MERKLE}
-     */
-    public boolean isDerived() {
-        return this == MERKLE;
-    }
+    MERKLE
 }

@@ -38,7 +38,7 @@ final class MerkleTreeScheduler {
     /** Returns the trees of a partition by store; null while they are being built. */
     @Nullable
     Map<String, MerkleTree> ready(int partition) {
-        if (trees.isIndexed() && trees.isToBeBuilt(partition) && building.add(partition)) {
+        if (trees.isToBeBuilt(partition) && building.add(partition)) {
             // The first slice counts, the second one fills: that is enough for a small tree.
             slice(partition, 2);
         }

@@ -37,7 +37,6 @@ public final class PartitionTrees implements CommitParticipant {
     private final Predicate<StoredKey> isStaged;
     private final PerPartition<Partition> partitions = new PerPartition<>();
     private final MessageDigest sha = Digest.sha256();
-    private boolean isIndexed;
 
     private static final class Partition {
         @Nullable
@@ -52,12 +51,10 @@ public final class PartitionTrees implements CommitParticipant {
      *
      * @param engine has the digests
      * @param isStaged tells which records are not in the engine yet
-     * @param isIndexed whether all records have a digest
      */
-    public PartitionTrees(StorageEngine engine, Predicate<StoredKey> isStaged, boolean isIndexed) {
+    public PartitionTrees(StorageEngine engine, Predicate<StoredKey> isStaged) {
         this.engine = engine;
         this.isStaged = isStaged;
-        this.isIndexed = isIndexed;
     }
 
     /** Adds the new digest of a record to the same batch. */
@@ -119,13 +116,11 @@ public final class PartitionTrees implements CommitParticipant {
      *
      * @param number the partition
      * @param entriesMax the maximum number of digests to read
-     * @return whether the build is done; false also while digests of an old data directory are missing
+     * @return whether the build is done
      * @throws StorageException if the storage cannot be read
      */
     public boolean build(int number, int entriesMax) {
-        if (!isIndexed) {
-            return false;
-        }
+
         Partition partition = partitions.get(number);
         if (partition == null) {
             partition = new Partition();
@@ -145,22 +140,9 @@ public final class PartitionTrees implements CommitParticipant {
         return true;
     }
 
-    /**
-     * Returns whether all records of the lane have a digest; false while those of an old data directory are being
-     * computed.
-     */
-    public boolean isIndexed() {
-        return isIndexed;
-    }
-
     /** Drops the trees of a partition, as its digests were deleted. */
     public void forget(int partition) {
         partitions.remove(partition);
-    }
-
-    /** All records have a digest now. */
-    void indexed() {
-        isIndexed = true;
     }
 
     /** The digest of one record. */
@@ -219,7 +201,7 @@ public final class PartitionTrees implements CommitParticipant {
      * @throws StorageException if the digest cannot be read
      */
     public void mend(StoredKey key, VersionSet durable) {
-        if (!isIndexed || isStaged.test(key)) {
+        if (isStaged.test(key)) {
             return;
         }
         byte[] found = engine.get(KeySpace.MERKLE, key.treeKey());

@@ -92,7 +92,7 @@ public final class IncarnationStore {
 
     private long lastStart() {
         byte[] stored = engine.get(KeySpace.META, KEY);
-        return stored == null || stored.length != VALUE_BYTES
+        return stored == null
                 ? startedMillis
                 : Math.max(startedMillis, StartupCheckpoint.startedMillis(stored, directory));
     }

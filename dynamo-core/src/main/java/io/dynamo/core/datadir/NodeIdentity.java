@@ -26,6 +26,9 @@ public final class NodeIdentity {
 
     private static final byte[] KEY = "identity".getBytes(StandardCharsets.UTF_8);
     private static final String DIRECTORY = "directory";
+    private static final String FORMAT = "format";
+    /** Rises with every change of what is stored, including the digest function. No other format is read. */
+    private static final String CURRENT_FORMAT = "1";
 
     private NodeIdentity() {}
 
@@ -41,8 +44,8 @@ public final class NodeIdentity {
      * @param engine the storage
      * @param runtime the random numbers for a new directory id
      * @param settings the settings that the identity must match
-     * @return the directory id; fails with a {@link StorageException} if the directory belongs to another node or
-     *     cluster, or if data is lost and there is no other member to copy it from
+     * @return the directory id; fails with a {@link StorageException} if the directory has another format or
+     *     belongs to another node or cluster, or if data is lost and there is no other member to copy it from
      */
     public static CompletableFuture<byte[]> claim(StorageEngine engine, NodeRuntime runtime, NodeSettings settings) {
         return identify(engine, runtime, settings)
@@ -70,8 +73,9 @@ public final class NodeIdentity {
                 .putLong(random.nextLong())
                 .array();
         wanted.put(DIRECTORY, HexFormat.of().formatHex(directory));
+        wanted.put(FORMAT, CURRENT_FORMAT);
         wanted.putAll(StoredPlacement.of(settings));
-        WriteBatch first = DigestIndex.mark(put(wanted));
+        WriteBatch first = put(wanted);
         if (settings.cluster().members().size() > 1) {
             RecoveryState.putUnknown(first);
         }
@@ -96,6 +100,11 @@ public final class NodeIdentity {
 
     private static CompletableFuture<byte[]> compare(
             StorageEngine engine, NodeSettings settings, Map<String, String> stored, Map<String, String> wanted) {
+        String format = stored.getOrDefault(FORMAT, "(not set)");
+        if (!format.equals(CURRENT_FORMAT)) {
+            return refuse("the data directory has format " + format + "; allowed: " + CURRENT_FORMAT
+                    + ". Start the version that wrote it, or use an empty directory");
+        }
         List<String> differences = new ArrayList<>();
         wanted.forEach((name, value) -> {
             String before = stored.getOrDefault(name, "(not set)");

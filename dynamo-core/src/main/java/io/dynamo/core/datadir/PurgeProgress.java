@@ -38,7 +38,7 @@ public record PurgeProgress(int partition, long voted, long untilMillis, long or
         voted.forEach((partition, in) -> {
             ByteBuffer order = ordered.get(partition);
             long epoch = in.getLong();
-            long until = in.hasRemaining() ? in.getLong() : 0;
+            long until = in.getLong();
             all.add(new PurgeProgress(partition, epoch, until, order == null ? 0 : order.getLong()));
         });
         return all;

@@ -37,7 +37,7 @@ public record StartupCheckpoint(
      */
     static StartupCheckpoint of(StorageEngine engine, long lastStartedMillis) {
         byte[] untold = engine.get(KeySpace.META, KEY);
-        if (untold == null || untold.length != BYTES) {
+        if (untold == null) {
             return new StartupCheckpoint(lastStartedMillis, engine.durableSequence(), 0, 0, 0);
         }
         ByteBuffer in = ByteBuffer.wrap(untold);

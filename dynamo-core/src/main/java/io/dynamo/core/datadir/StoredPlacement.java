@@ -47,8 +47,8 @@ final class StoredPlacement {
     }
 
     /**
-     * Returns the settings that differ, with both values. Directories of versions that did not store the placement match
-     * any. N of a store counts only until it was changed on the running cluster.
+     * Returns the settings that differ, with both values. A setting that the directory does not name matches
+     * any value. N of a store counts only until it was changed on the running cluster.
      */
     static List<String> differences(Map<String, String> identity, NodeSettings settings, StorageEngine engine) {
         List<String> differences = new ArrayList<>();

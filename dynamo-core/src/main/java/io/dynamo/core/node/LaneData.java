@@ -1,7 +1,6 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.antientropy.PartitionTrees;
-import io.dynamo.core.datadir.DigestIndex;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.handoff.PendingHandoffs;
 import io.dynamo.core.replica.OwnedKeys;
@@ -31,8 +30,7 @@ public record LaneData(Replica replica, PendingHandoffs handoffs, PartitionTrees
     public static LaneData of(ReplicaContext context, OwnedKeys owned, HintQuota hints, PurgePolicy policy) {
         Replica replica = context.replica(owned);
         PendingHandoffs handoffs = new PendingHandoffs(replica, context, hints);
-        PartitionTrees trees =
-                new PartitionTrees(context.engine(), replica::isStaged, DigestIndex.isComplete(context.engine()));
+        PartitionTrees trees = new PartitionTrees(context.engine(), replica::isStaged);
         Tombstones tombstones = new Tombstones(replica, context, policy);
         replica.join(tombstones, handoffs, tombstones, trees);
         return new LaneData(replica, handoffs, trees, tombstones);

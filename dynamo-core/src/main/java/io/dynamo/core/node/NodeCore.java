@@ -169,7 +169,6 @@ public final class NodeCore {
                     new NodeCore(context, incarnations, new MembershipContext.Self(directory, session, incarnations));
             context.endpoint().deliverTo(node.receiver);
             node.lanes.findHints();
-            DigestMigration.begin(context.host().runtime(), context.storage().engine(), node.lanes, node.partitions());
             node.lanes.own(
                     node.membership.state().ownedBy(context.settings().nodeId(), context.settings()::replicasMax));
             node.recovery.onRecoveryNeeded(node.lanes::startRecovery);

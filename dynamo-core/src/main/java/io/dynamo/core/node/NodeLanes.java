@@ -228,11 +228,6 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
         return told;
     }
 
-    /** Returns the limiter of anti-entropy and of the digest migration. */
-    BackgroundRateLimiter repairLimiter() {
-        return background.antiEntropy().limiter();
-    }
-
     /** Counts the hints that an earlier incarnation has stored, while the lanes serve. */
     void findHints() {
         if (hasHints) {

@@ -77,10 +77,8 @@ public final class DirectoryHighWaterMarks {
         try (StorageEngine.Scan scan = engine.scan(KeySpace.META, from, StoredKey.endOf(from))) {
             while (scan.hasNext()) {
                 Map.Entry<byte[], byte[]> entry = scan.next();
-                if (entry.getValue().length == BYTES) {
-                    String id = new String(entry.getKey(), StandardCharsets.UTF_8);
-                    latest.put(id.substring(SEEN.length()), State.parse(entry.getValue()));
-                }
+                String id = new String(entry.getKey(), StandardCharsets.UTF_8);
+                latest.put(id.substring(SEEN.length()), State.parse(entry.getValue()));
             }
         }
     }

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterStateCodec {
 
     private static final byte FORMAT = 5;
-    private static final byte FORMAT_WITHOUT_N = 4;
-    private static final int USUAL_N = 3;
     // The index in these lists is the number on disk: append, never reorder.
     private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.COPYING, Phase.SWITCHING);
     private static final List<Standing> STANDINGS = List.of(Standing.JOINED, Standing.LEAVING, Standing.REMOVED);
@@ -105,15 +103,15 @@ public final class ClusterStateCodec {
             int end = bytes.length - CHECKSUM_BYTES;
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
             byte format = end < 1 ? 0 : in.readByte();
-            if (format != FORMAT && format != FORMAT_WITHOUT_N) {
-                throw new IllegalArgumentException("unknown format");
+            if (format != FORMAT) {
+                throw new IllegalArgumentException("format " + format + "; allowed: " + FORMAT);
             }
             if (new DataInputStream(new ByteArrayInputStream(bytes, end, CHECKSUM_BYTES)).readLong()
                     != checksum(bytes, end)) {
                 throw new IllegalArgumentException("wrong checksum");
             }
             int origin = in.readInt();
-            int n = format == FORMAT ? atMost(in.readInt(), Integer.MAX_VALUE) : USUAL_N;
+            int n = atMost(in.readInt(), Integer.MAX_VALUE);
             long number = in.readLong();
             Phase phase = PHASES.get(in.readByte());
             List<Member> members = new ArrayList<>();

@@ -37,7 +37,7 @@ class PartitionTreesTest {
             .configure(new PluginConfig("storage.memory", Map.of()))
             .open();
     private final TreeSet<String> staged = new TreeSet<>();
-    private final PartitionTrees trees = new PartitionTrees(engine, key -> staged.contains(key.toString()), true);
+    private final PartitionTrees trees = new PartitionTrees(engine, key -> staged.contains(key.toString()));
 
     private static StoredKey key(int number) {
         // Every third is in another store of the same partition.
@@ -249,16 +249,5 @@ class PartitionTreesTest {
             } while (page.more());
         }
         assertThat(all).doesNotHaveDuplicates().hasSize(100);
-    }
-
-    @Test
-    void directoryWithoutDigests_getsNoTrees_untilTheyAreComputed() {
-        PartitionTrees old = new PartitionTrees(engine, key -> false, false);
-
-        assertThat(old.build(0, ALL)).isFalse();
-        assertThat(old.ready(0)).isNull();
-        old.indexed();
-
-        assertThat(old.build(0, ALL)).isTrue();
     }
 }

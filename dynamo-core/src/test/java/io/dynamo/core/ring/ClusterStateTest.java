@@ -8,7 +8,6 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
-import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -118,11 +117,10 @@ class ClusterStateTest {
     }
 
     @Test
-    void stateOfFormat4_isStillRead() {
-        ClusterState old = ClusterStateCodec.decode(Base64.getDecoder()
-                .decode("BAAAAAAAAAAAAAAAAAAAAQABYQABYQAAAAEAAAABAAAAAAAAAAAAAAIBAAAAAAAAAAAAAAAAALfrS8A="));
-        assertThat(ClusterStateCodec.encode(old))
-                .isEqualTo(ClusterStateCodec.encode(ClusterState.first(List.of(member("a")), 2, 3)));
+    void stateOfAnotherFormat_isRefusedByName() {
+        byte[] bytes = ClusterStateCodec.encode(THREE);
+        bytes[0] = 4;
+        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 5");
     }
 
     @Test

@@ -12,9 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -27,7 +24,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -123,7 +119,7 @@ final class NativeDatabase {
                     "this version of RocksDB has no option track_and_verify_wals: use the version of dynamo-storage-rocksdb");
         }
         return options.setCreateIfMissing(create)
-                .setCreateMissingColumnFamilies(create || lacksOnlyDerivedSpaces(settings))
+                .setCreateMissingColumnFamilies(create)
                 .setParanoidChecks(true)
                 // Refuses a damaged log, but accepts an incomplete last record. The sequence file detects a truncated
                 // log.
@@ -135,21 +131,6 @@ final class NativeDatabase {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(1 << 20)
                 .setKeepLogFileNum(3);
-    }
-
-    /**
-     * Returns whether every key space exists that cannot be rebuilt. Missing derived key spaces are then created; if
-     * any other is missing, opening fails.
-     */
-    private static boolean lacksOnlyDerivedSpaces(RocksDbSettings settings) throws RocksDBException {
-        Set<String> present = new TreeSet<>();
-        try (Options any = new Options()) {
-            for (byte[] name :
-                    RocksDB.listColumnFamilies(any, settings.database().toString())) {
-                present.add(new String(name, StandardCharsets.UTF_8));
-            }
-        }
-        return Stream.of(KeySpace.values()).allMatch(space -> space.isDerived() || present.contains(nameOf(space)));
     }
 
     private static String nameOf(KeySpace space) {

@@ -1,7 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
 import static io.dynamo.storage.rocksdb.Engines.bytes;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.spi.Durability;
@@ -15,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
@@ -24,7 +24,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Opens databases without one of their key spaces: one that can be rebuilt is created, any other means lost data. */
+/** A database that lacks a key space has lost data, and is not opened. */
 class MissingSpaceIT {
 
     @TempDir
@@ -38,22 +38,13 @@ class MissingSpaceIT {
         }
     }
 
-    @Test
-    void derivedSpaceIsMissing_isMadeEmpty() throws Exception {
-        drop(KeySpace.MERKLE);
-        try (StorageEngine engine = Engines.open(folder)) {
-            assertThat(engine.get(KeySpace.RECORDS, bytes("key"))).isEqualTo(bytes("value"));
-            assertThat(engine.get(KeySpace.MERKLE, bytes("key"))).isNull();
-            Engines.write(engine, new WriteBatch().put(KeySpace.MERKLE, bytes("key"), bytes("d")), Durability.SYNC);
-        }
-    }
-
-    @Test
-    void otherSpaceIsMissing_isRefused() throws Exception {
-        drop(KeySpace.HINTS);
-        assertThatThrownBy(() -> Engines.open(folder)).isInstanceOf(StorageException.class);
-        drop(KeySpace.MERKLE);
-        assertThatThrownBy(() -> Engines.open(folder)).isInstanceOf(StorageException.class);
+    @ParameterizedTest
+    @EnumSource
+    void missingSpace_isRefusedByName(KeySpace space) throws Exception {
+        drop(space);
+        assertThatThrownBy(() -> Engines.open(folder))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining(space.name().toLowerCase(Locale.ROOT));
     }
 
     private void drop(KeySpace space) throws RocksDBException {

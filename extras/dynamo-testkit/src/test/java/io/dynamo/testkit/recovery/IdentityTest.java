@@ -94,7 +94,6 @@ class IdentityTest {
         }
     }
 
-    /** Directories of versions that did not store the placement take the one they are started with. */
     @Test
     void directoryWithoutAPlacement_storesThePresentOne() {
         try (TestCluster cluster = TestCluster.of(2)) {
@@ -129,16 +128,31 @@ class IdentityTest {
             cluster.text("a").put("k", "one", Context.none());
             cluster.kill("a");
             // There is one hash today: a directory of another one is made by hand.
-            byte[] key = "identity".getBytes(StandardCharsets.UTF_8);
-            String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
-            assertThat(identity).contains("ring.hash=md5\n");
-            byte[] other = identity.replace("ring.hash=md5", "ring.hash=sha1").getBytes(StandardCharsets.UTF_8);
-            cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});
+            changeIdentity(cluster, "ring.hash=md5", "ring.hash=sha1");
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining("ring.hash = md5 is configured, the data directory has sha1");
         }
+    }
+
+    @Test
+    void directoryOfAnotherFormat_isRefusedBothValuesNamed() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.kill("a");
+            changeIdentity(cluster, "format=1", "format=2");
+
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("the data directory has format 2; allowed: 1");
+        }
+    }
+
+    private static void changeIdentity(TestCluster cluster, String from, String to) {
+        byte[] key = "identity".getBytes(StandardCharsets.UTF_8);
+        String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
+        byte[] other = identity.replace(from, to).getBytes(StandardCharsets.UTF_8);
+        cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});
     }
 
     @Test

@@ -5,8 +5,7 @@ import io.dynamo.spi.WriteBatch;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Removes the placement from a data directory, so that the node opens it with other members. Older versions stored
- * none.
+ * Removes the placement from a data directory, so that the node opens it with other members.
  */
 public final class ForgottenPlacement {
 
