@@ -1,8 +1,13 @@
 package io.dynamo.core.antientropy;
 
+import io.dynamo.core.admission.BackgroundRateLimiter;
+import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.PartitionSummary;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
@@ -14,8 +19,10 @@ import io.dynamo.core.wire.MerkleProtocol.SubtreesRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AntiEntropy implements PartitionListener {
 
-    final AntiEntropyContext context;
+    final LaneServices services;
+    final BackgroundRateLimiter limiter;
+    final AtomicInteger exchanges;
     final PendingRequests requests;
     final Lane lane;
     final Replica replica;
@@ -40,25 +49,24 @@ public final class AntiEntropy implements PartitionListener {
     /**
      * Creates the anti-entropy of a lane.
      *
-     * @param context the state shared by all lanes of the node, with the routing table of this one
-     * @param requests the pending requests of the lane
-     * @param replica the lane's records
-     * @param trees their Merkle trees
-     * @param tombstones knows what was purged
+     * @param limiter limits the rate of exchanges and of tree builds on the node
+     * @param exchanges counts the exchanges that are running on the node
      */
     public AntiEntropy(
-            AntiEntropyContext context,
-            PendingRequests requests,
-            Replica replica,
+            LaneServices services,
             PartitionTrees trees,
-            Tombstones tombstones) {
-        this.context = context;
-        this.requests = requests;
-        this.lane = requests.lane();
-        this.replica = replica;
+            Tombstones tombstones,
+            BackgroundRateLimiter limiter,
+            AtomicInteger exchanges) {
+        this.services = services;
+        this.limiter = limiter;
+        this.exchanges = exchanges;
+        this.requests = services.requests();
+        this.lane = services.lane();
+        this.replica = services.replica();
         this.tombstones = tombstones;
         this.trees = trees;
-        this.treeScheduler = new MerkleTreeScheduler(context.shared().runtime(), lane, trees, context.limiter());
+        this.treeScheduler = new MerkleTreeScheduler(lane, trees, limiter);
         this.handler = new TreeRequestHandler(this);
         this.scheduler = new ExchangeScheduler(this, requests.number());
         this.recovery = new PartitionRecovery(this, scheduler);
@@ -164,6 +172,34 @@ public final class AntiEntropy implements PartitionListener {
 
     /** Returns the stored key for a key that another owner sent. */
     StoredKey key(String store, byte[] key) {
-        return StoredKey.of(store, key, context.limits().partitions());
+        return StoredKey.of(store, key, services.node().partitions());
+    }
+
+    /** Returns the policy for records that another owner sent: they bypass the write buffer. */
+    RecordPolicy policy(String store) {
+        return services.policy(store).policy().written();
+    }
+
+    /**
+     * Returns whether this node and another are both owners of a store's partition. Fallbacks do not take part (traps
+     * T10, T21).
+     */
+    boolean isOfBoth(String store, int partition, String other) {
+        if (!StoredKey.isStoreName(store)) {
+            return false;
+        }
+        StoredKey any = StoredKey.parse(StoredKey.storeRange(store, partition));
+        return services.owners().owns(any) && services.owners().owner(any, other) != null;
+    }
+
+    /** Sums up those trees of a partition whose stores this node and another both own. */
+    PartitionSummary summary(Map<String, MerkleTree> trees, int partition, String other) {
+        PartitionSummary summary = PartitionSummary.EMPTY;
+        for (Map.Entry<String, MerkleTree> tree : trees.entrySet()) {
+            if (isOfBoth(tree.getKey(), partition, other)) {
+                summary = summary.plus(tree.getValue());
+            }
+        }
+        return summary;
     }
 }

@@ -88,7 +88,7 @@ final class Exchange {
     Exchange(AntiEntropy antiEntropy, int partition, Peer peer, long delayNanos, Consumer<ExchangeResult> done) {
         this.antiEntropy = antiEntropy;
         this.delayNanos = delayNanos;
-        this.startNanos = antiEntropy.context.shared().runtime().nanoTime();
+        this.startNanos = antiEntropy.services.runtime().nanoTime();
         this.partition = partition;
         this.peer = peer;
         this.done = done;
@@ -113,7 +113,7 @@ final class Exchange {
                 roots.add(new CompareTreesRequest.Root(store, tree.root()));
             }
         });
-        here = antiEntropy.context.summary(own, partition, peer.id());
+        here = antiEntropy.summary(own, partition, peer.id());
         hashes += roots.size();
         calls.ask(
                 (id, micros) ->
@@ -123,7 +123,7 @@ final class Exchange {
     }
 
     private boolean isShared(String store) {
-        return antiEntropy.context.isOfBoth(store, partition, peer.id());
+        return antiEntropy.isOfBoth(store, partition, peer.id());
     }
 
     private void compared(CompareTreesResponse response, Mode mode) {
@@ -327,17 +327,11 @@ final class Exchange {
             end(isPartial ? State.PARTIAL : State.COMPLETE, 0);
             return;
         }
-        antiEntropy
-                .context
-                .shared()
-                .runtime()
-                .schedule(
-                        delayNanos,
-                        () -> antiEntropy.lane.execute(() -> {
-                            if (!hasEnded) {
-                                new RecordSync(antiEntropy, calls, candidates, this::synced).goOn();
-                            }
-                        }));
+        antiEntropy.lane.schedule(delayNanos, () -> {
+            if (!hasEnded) {
+                new RecordSync(antiEntropy, calls, candidates, this::synced).goOn();
+            }
+        });
     }
 
     private void synced(boolean isAllHere, boolean isAllThere, long repaired) {

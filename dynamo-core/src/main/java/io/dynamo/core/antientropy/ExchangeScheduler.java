@@ -4,8 +4,10 @@ import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.antientropy.Timetable.Pair;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.spi.NodeRuntime;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +32,9 @@ final class ExchangeScheduler {
     private static final double JITTER = 0.1;
 
     private final AntiEntropy antiEntropy;
-    private final AntiEntropyContext context;
+    private final LaneServices services;
+    // The pause between two exchanges of the same owners; 0 to start none.
+    private final long everyNanos;
     private final NodeRuntime runtime;
     private final RandomGenerator random;
     private final Deque<Request> requested = new ArrayDeque<>();
@@ -43,22 +47,23 @@ final class ExchangeScheduler {
 
     ExchangeScheduler(AntiEntropy antiEntropy, int number) {
         this.antiEntropy = antiEntropy;
-        this.context = antiEntropy.context;
-        this.runtime = context.shared().runtime();
+        this.services = antiEntropy.services;
+        this.everyNanos =
+                services.settings().antiEntropy().every().map(Duration::toNanos).orElse(0L);
+        this.runtime = services.runtime();
         this.random = runtime.random("repair-" + number);
     }
 
     private Peer[] list(int partition) {
-        return context.shared().routing().get().preferenceList(partition);
+        return services.routing().preferenceList(partition);
     }
 
     private int owners(Peer[] list) {
-        return Math.min(list.length, context.shared().routing().get().replicasMax());
+        return Math.min(list.length, services.routing().replicasMax());
     }
 
     private void add(int partition, Timetable before) {
-        long every = context.limits().everyNanos();
-        if (every == 0) {
+        if (everyNanos == 0) {
             return;
         }
         Peer[] list = list(partition);
@@ -66,7 +71,7 @@ final class ExchangeScheduler {
         for (int rank = 0; rank < owners(list); rank++) {
             if (isMine) {
                 Pair pair = new Pair(partition, list[rank].id());
-                timetable.put(pair, before.nanosOr(pair, runtime.nanoTime() + random.nextLong(every)));
+                timetable.put(pair, before.nanosOr(pair, runtime.nanoTime() + random.nextLong(everyNanos)));
             }
             isMine |= list[rank].isSelf();
         }
@@ -99,7 +104,7 @@ final class ExchangeScheduler {
     private Set<Peer> allOwners(int partition) {
         Peer[] list = list(partition);
         Set<Peer> owners = new LinkedHashSet<>(Arrays.asList(list).subList(0, owners(list)));
-        Peer[] moving = context.shared().routing().get().movingList(partition);
+        Peer[] moving = services.routing().movingList(partition);
         if (moving != null) {
             owners.addAll(Arrays.asList(moving).subList(0, owners(moving)));
         }
@@ -141,7 +146,7 @@ final class ExchangeScheduler {
 
     private void ended(Exchange exchange) {
         running.remove(exchange);
-        context.running().decrementAndGet();
+        antiEntropy.exchanges.decrementAndGet();
     }
 
     /** Starts at most one exchange, so that the lane's other tasks run in between. */
@@ -149,13 +154,13 @@ final class ExchangeScheduler {
         if (isClosed) {
             return;
         }
-        Pair pair = timetable.due(
-                runtime.nanoTime(), this::isLinked, Math.min(context.limits().everyNanos(), AGAIN_NANOS));
+        Pair pair = timetable.due(runtime.nanoTime(), this::isLinked, Math.min(everyNanos, AGAIN_NANOS));
         Peer peer = pair == null ? null : peer(pair);
         if (requested.isEmpty() && peer == null) {
             armForTheNext();
-        } else if (context.running().incrementAndGet() > context.limits().exchangesMax()) {
-            context.running().decrementAndGet();
+        } else if (antiEntropy.exchanges.incrementAndGet()
+                > services.settings().antiEntropy().exchangesMax()) {
+            antiEntropy.exchanges.decrementAndGet();
             arm(runtime.nanoTime() + FULL_NANOS);
         } else {
             if (!requested.isEmpty()) {
@@ -175,7 +180,7 @@ final class ExchangeScheduler {
     }
 
     private void startNextLater() {
-        runtime.execute(() -> antiEntropy.lane.execute(this::startNext));
+        antiEntropy.lane.executeLater(this::startNext);
     }
 
     private void begin(Request what) {
@@ -192,11 +197,10 @@ final class ExchangeScheduler {
 
     private void tell(Request what, Exchange exchange, ExchangeResult result) {
         if (result.state() == State.BUSY || result.state() == State.GIVEN_UP) {
-            context.shared().stats().notCompared(result.hashes(), result.state() == State.GIVEN_UP);
+            services.stats().notCompared(result.hashes(), result.state() == State.GIVEN_UP);
             return;
         }
-        context.shared()
-                .events()
+        services.events()
                 .tell(
                         ReplicasCompared.class,
                         (node, at) -> new ReplicasCompared(
@@ -211,10 +215,9 @@ final class ExchangeScheduler {
 
     /** Returns the pause until the same two owners compare again. */
     private long pause(State state) {
-        long every = context.limits().everyNanos();
         return switch (state) {
-            case PARTIAL, TAKEN, BUSY -> Math.min(every, AGAIN_NANOS);
-            case EQUAL, COMPLETE, GIVEN_UP -> (long) (every * (1 - JITTER + 2 * JITTER * random.nextDouble()));
+            case PARTIAL, TAKEN, BUSY -> Math.min(everyNanos, AGAIN_NANOS);
+            case EQUAL, COMPLETE, GIVEN_UP -> (long) (everyNanos * (1 - JITTER + 2 * JITTER * random.nextDouble()));
         };
     }
 
@@ -243,14 +246,12 @@ final class ExchangeScheduler {
     private void arm(long nanos) {
         if (armedNanos == Long.MAX_VALUE || nanos - armedNanos < 0) {
             armedNanos = nanos;
-            runtime.schedule(
-                    nanos - runtime.nanoTime(),
-                    () -> antiEntropy.lane.execute(() -> {
-                        if (armedNanos == nanos) {
-                            armedNanos = Long.MAX_VALUE;
-                        }
-                        startNext();
-                    }));
+            antiEntropy.lane.schedule(nanos - runtime.nanoTime(), () -> {
+                if (armedNanos == nanos) {
+                    armedNanos = Long.MAX_VALUE;
+                }
+                startNext();
+            });
         }
     }
 }

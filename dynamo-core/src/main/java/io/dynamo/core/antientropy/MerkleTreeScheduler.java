@@ -3,7 +3,6 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.runtime.Lane;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.Map;
 import java.util.TreeSet;
@@ -21,15 +20,13 @@ final class MerkleTreeScheduler {
     /** The approximate size of an entry on disk. */
     private static final int ENTRY_BYTES = 64;
 
-    private final NodeRuntime runtime;
     private final Lane lane;
     private final PartitionTrees trees;
     private final BackgroundRateLimiter limiter;
     private final TreeSet<Integer> building = new TreeSet<>();
     private boolean isClosed;
 
-    MerkleTreeScheduler(NodeRuntime runtime, Lane lane, PartitionTrees trees, BackgroundRateLimiter limiter) {
-        this.runtime = runtime;
+    MerkleTreeScheduler(Lane lane, PartitionTrees trees, BackgroundRateLimiter limiter) {
         this.lane = lane;
         this.trees = trees;
         this.limiter = limiter;
@@ -66,14 +63,12 @@ final class MerkleTreeScheduler {
 
     private void later(int partition) {
         boolean isAllowed = limiter.take(SLICE * ENTRY_BYTES);
-        runtime.schedule(
-                isAllowed ? 0 : limiter.turnNanos(SLICE * ENTRY_BYTES),
-                () -> lane.execute(() -> {
-                    if (isAllowed || isClosed) {
-                        slice(partition, 1);
-                    } else {
-                        later(partition);
-                    }
-                }));
+        lane.schedule(isAllowed ? 0 : limiter.turnNanos(SLICE * ENTRY_BYTES), () -> {
+            if (isAllowed || isClosed) {
+                slice(partition, 1);
+            } else {
+                later(partition);
+            }
+        });
     }
 }

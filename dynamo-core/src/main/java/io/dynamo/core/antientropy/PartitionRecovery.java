@@ -3,7 +3,6 @@ package io.dynamo.core.antientropy;
 import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.RoutingTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,7 +93,7 @@ final class PartitionRecovery {
     PartitionRecovery(AntiEntropy antiEntropy, ExchangeScheduler scheduler) {
         this.antiEntropy = antiEntropy;
         this.scheduler = scheduler;
-        this.recovery = antiEntropy.context.shared().recovery();
+        this.recovery = antiEntropy.services.recovery();
     }
 
     /** Starts, or starts again, the recovery of those partitions of this node that are incomplete. */
@@ -181,7 +180,7 @@ final class PartitionRecovery {
     }
 
     private RoutingTable routing() {
-        return antiEntropy.context.shared().routing().get();
+        return antiEntropy.services.routing();
     }
 
     private void copy(int partition, Peer source) {
@@ -263,7 +262,7 @@ final class PartitionRecovery {
             LOG.warn(
                     "node {}: the change waits, as some records of partition {} cannot be exchanged with {}; see the"
                             + " logs of both",
-                    antiEntropy.context.shared().self().id(),
+                    antiEntropy.services.self().id(),
                     partition,
                     peer.id());
         }
@@ -295,7 +294,7 @@ final class PartitionRecovery {
             hasWarned = true;
             LOG.warn(
                     "node {}: the change waits, as {} does not confirm partition {}: it has {}, this node {}",
-                    antiEntropy.context.shared().self().id(),
+                    antiEntropy.services.self().id(),
                     peer.id(),
                     partition,
                     result.there(),
@@ -331,24 +330,17 @@ final class PartitionRecovery {
         if (open.isEmpty()) {
             tellDataLoss();
         } else {
-            antiEntropy
-                    .context
-                    .shared()
-                    .runtime()
-                    .schedule(
-                            ROUND_NANOS,
-                            () -> antiEntropy.lane.execute(() -> {
-                                if (!isClosed) {
-                                    beginRound();
-                                }
-                            }));
+            antiEntropy.lane.schedule(ROUND_NANOS, () -> {
+                if (!isClosed) {
+                    beginRound();
+                }
+            });
         }
     }
 
     private void tellDataLoss() {
         if (!lost.isEmpty()) {
-            PeerContext shared = antiEntropy.context.shared();
-            shared.stats().lost(shared.self().id(), lost);
+            antiEntropy.services.stats().lost(antiEntropy.services.self().id(), lost);
             lost.clear();
         }
     }

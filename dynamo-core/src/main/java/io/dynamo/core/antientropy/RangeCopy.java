@@ -34,7 +34,7 @@ final class RangeCopy {
 
     RangeCopy(AntiEntropy antiEntropy, ExchangeCalls calls, int partition, List<String> stores, Runnable done) {
         this.antiEntropy = antiEntropy;
-        this.limiter = antiEntropy.context.limiter();
+        this.limiter = antiEntropy.limiter;
         this.calls = calls;
         this.partition = partition;
         this.stores = new ArrayDeque<>(stores);
@@ -75,7 +75,7 @@ final class RangeCopy {
         if (from.length == 0) {
             stores.remove();
         }
-        RecordPolicy policy = antiEntropy.context.policy().apply(store);
+        RecordPolicy policy = antiEntropy.policy(store);
         merging = 1;
         for (RangeResponse.Entry entry : range.entries()) {
             StoredKey key = antiEntropy.key(store, entry.key());
@@ -87,7 +87,7 @@ final class RangeCopy {
                 antiEntropy.replica.merge(key, entry.set(), policy, failure -> {
                     if (failure == null) {
                         copied++;
-                        antiEntropy.context.shared().stats().repairedByExchange();
+                        antiEntropy.services.stats().repairedByExchange();
                     }
                     hasFailed |= failure != null;
                     merged(room);
@@ -106,6 +106,6 @@ final class RangeCopy {
     }
 
     private void goOnIn(long nanos) {
-        antiEntropy.context.shared().runtime().schedule(nanos, () -> antiEntropy.lane.execute(this::goOn));
+        antiEntropy.lane.schedule(nanos, this::goOn);
     }
 }

@@ -64,7 +64,7 @@ final class RangeSender {
         byte[] prefix = StoredKey.storeRange(request.store(), request.partition());
         byte[] first = Arrays.copyOf(prefix, prefix.length + request.from().length);
         System.arraycopy(request.from(), 0, first, prefix.length, request.from().length);
-        StorageEngine engine = antiEntropy.context.shared().engine();
+        StorageEngine engine = antiEntropy.services.engine();
         long bytes = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, first, StoredKey.endOf(prefix))) {
             while (scan.hasNext()) {

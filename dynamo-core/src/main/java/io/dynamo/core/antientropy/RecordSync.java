@@ -85,16 +85,16 @@ final class RecordSync {
             done.done(isAllHere, isAllThere, repaired);
         } else {
             // Let the lane's other tasks run first.
-            antiEntropy.context.shared().runtime().schedule(delayNanos, () -> antiEntropy.lane.execute(this::goOn));
+            antiEntropy.lane.schedule(delayNanos, this::goOn);
         }
     }
 
     private BackgroundRateLimiter limiter() {
-        return antiEntropy.context.limiter();
+        return antiEntropy.limiter;
     }
 
     private boolean isRoom() {
-        return pending < antiEntropy.context.limits().objectsMax() && !requests.hasEnded();
+        return pending < antiEntropy.services.settings().antiEntropy().objectsMax() && !requests.hasEnded();
     }
 
     /** Compares one record. The memory for its copies is reserved until the end. */
@@ -169,7 +169,7 @@ final class RecordSync {
         private void remove(Tombstones.Candidate missed) {
             boolean isRemoved = antiEntropy.tombstones.remove(missed);
             if (isRemoved && !missed.isPurge()) {
-                antiEntropy.context.shared().stats().forgotten();
+                antiEntropy.services.stats().forgotten();
             }
             if (isRemoved) {
                 isRepaired();
@@ -198,19 +198,18 @@ final class RecordSync {
         private void take(StoredKey key, CompareRecordResponse answer) {
             limiter().pay(answer.set().encodedBytes());
             room.add(answer.set().encodedBytes());
-            antiEntropy.replica.merge(
-                    key, answer.set(), antiEntropy.context.policy().apply(key.store()), failure -> {
-                        if (requests.hasEnded()) {
-                            return;
-                        }
-                        if (failure != null) {
-                            failedHere();
-                        } else if (answer.wanted()) {
-                            give(key);
-                        } else {
-                            isRepaired();
-                        }
-                    });
+            antiEntropy.replica.merge(key, answer.set(), antiEntropy.policy(key.store()), failure -> {
+                if (requests.hasEnded()) {
+                    return;
+                }
+                if (failure != null) {
+                    failedHere();
+                } else if (answer.wanted()) {
+                    give(key);
+                } else {
+                    isRepaired();
+                }
+            });
         }
 
         /** Sends the merged record, so that the other node need not be asked again. */
@@ -239,7 +238,7 @@ final class RecordSync {
 
         private void isRepaired() {
             repaired++;
-            antiEntropy.context.shared().stats().repairedByExchange();
+            antiEntropy.services.stats().repairedByExchange();
             next();
         }
 

@@ -31,11 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class TreeRequestHandler {
 
     private final AntiEntropy antiEntropy;
-    private final AntiEntropyContext context;
 
     TreeRequestHandler(AntiEntropy antiEntropy) {
         this.antiEntropy = antiEntropy;
-        this.context = antiEntropy.context;
     }
 
     void compare(Peer from, CompareTreesRequest request) {
@@ -60,17 +58,17 @@ final class TreeRequestHandler {
         theirs.forEach((store, digest) -> {
             MerkleTree tree = own.get(store);
             Digest root = tree == null ? Digest.NONE : tree.root();
-            if (!root.equals(digest) && context.isOfBoth(store, request.partition(), from.id())) {
+            if (!root.equals(digest) && antiEntropy.isOfBoth(store, request.partition(), from.id())) {
                 differing.add(node(store, tree, TreeNodeId.ROOT));
             }
         });
-        return told(request, State.READY, differing, context.summary(own, request.partition(), from.id()));
+        return told(request, State.READY, differing, antiEntropy.summary(own, request.partition(), from.id()));
     }
 
     private CompareTreesResponse told(
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
         // The empty name stands for all stores that the configuration does not name.
-        boolean isRecovering = context.shared().isRecovering("", request.partition());
+        boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
         return new CompareTreesResponse(request.request(), state, differing, isRecovering, summary);
     }
 

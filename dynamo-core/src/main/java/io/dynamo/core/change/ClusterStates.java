@@ -2,8 +2,8 @@ package io.dynamo.core.change;
 
 import io.dynamo.api.NodeEvent.ClusterChanged;
 import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.MembershipRoutingTable;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
@@ -11,6 +11,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
@@ -35,8 +36,9 @@ public final class ClusterStates {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final Links all;
+    private final Lanes lanes;
     private final Map<String, PeerLink> links;
     private final Paxos paxos;
     private final Consumer<String> admit;
@@ -54,14 +56,15 @@ public final class ClusterStates {
      * @param admit called for each member of a new state
      * @throws StorageException if the storage cannot be read
      */
-    public ClusterStates(MembershipContext context, Links all, ClusterState stored, Consumer<String> admit) {
-        this.context = context;
+    public ClusterStates(NodeServices services, Links all, Lanes lanes, ClusterState stored, Consumer<String> admit) {
+        this.services = services;
         this.all = all;
+        this.lanes = lanes;
         this.links = all.byId();
-        this.paxos = new Paxos(context, links);
+        this.paxos = new Paxos(services, links);
         this.admit = admit;
-        this.proposer = new Proposer(context, this);
-        this.wasRemoved = StoredClusterState.isRemoved(context.engine());
+        this.proposer = new Proposer(services, this);
+        this.wasRemoved = StoredClusterState.isRemoved(services.engine());
         this.present = withStores(stored);
         this.latest = present;
     }
@@ -69,7 +72,7 @@ public final class ClusterStates {
     /** Adds the configured N of each store to a state, as this node may compute its successor. */
     private ClusterState withStores(ClusterState state) {
         Map<String, Integer> nByStore = new TreeMap<>();
-        context.settings().stores().forEach((name, store) -> nByStore.put(name, store.n()));
+        services.settings().stores().forEach((name, store) -> nByStore.put(name, store.n()));
         return state.withStores(nByStore);
     }
 
@@ -83,8 +86,8 @@ public final class ClusterStates {
      * a better one.
      */
     public Address ownAddress() {
-        String id = context.settings().nodeId();
-        Address configured = context.settings().cluster().members().stream()
+        String id = services.id();
+        Address configured = services.settings().cluster().members().stream()
                 .filter(member -> member.id().equals(id))
                 .findFirst()
                 .orElseThrow()
@@ -147,7 +150,7 @@ public final class ClusterStates {
     }
 
     private void tell(PeerLink link, ClusterState state) {
-        link.sendUnlinked(JoinProof.signed(context.settings().cluster(), ClusterStateCodec.encode(state)));
+        link.sendUnlinked(JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 
     /** Handles the state of a member, and answers if this node knows a later one. */
@@ -162,8 +165,7 @@ public final class ClusterStates {
     private void follow(ClusterState state, String toldBy) {
         if (isAfter(state, latest)) {
             latest = withStores(state);
-            context.callbacks()
-                    .events()
+            services.events()
                     .tell(ClusterChanged.class, (node, at) -> new ClusterChanged(node, at, state.number(), toldBy));
             bringIntoUse();
         }
@@ -218,9 +220,9 @@ public final class ClusterStates {
      * its data from the others, once one of them has told it so, and hands off what it has accepted alone.
      */
     void returnTo(ClusterState state, String toldBy) {
-        String self = context.settings().nodeId();
+        String self = services.id();
         // Stored first: it must never pass for an owner that has its data.
-        if (state.beganWith(self) && context.callbacks().recovery().markUnknown()) {
+        if (state.beganWith(self) && services.recovery().markUnknown()) {
             write(StoredClusterState.returning(new WriteBatch()), Durability.SYNC, failure -> {
                 if (failure == null && isAlone()) {
                     LOG.warn("node {}: has lost its data and has no seeds: returns to its cluster, {}", self, state);
@@ -234,7 +236,7 @@ public final class ClusterStates {
         if (isBusy || latest == present) {
             return;
         }
-        String id = context.settings().nodeId();
+        String id = services.id();
         if (!latest.present().contains(id)) {
             removed();
             // After a restart it may find nobody who tells it again.
@@ -242,13 +244,13 @@ public final class ClusterStates {
             return;
         }
         ClusterState next = latest;
-        BitSet before = present.ownedBy(id, context.settings()::replicasMax);
-        BitSet gained = next.ownedBy(id, context.settings()::replicasMax);
+        BitSet before = services.ownedIn(present);
+        BitSet gained = services.ownedIn(next);
         gained.andNot(before);
         BitSet both = (BitSet) before.clone();
         both.or(gained);
         // Nobody may ask this node for a partition before it knows that it has to copy it.
-        if (!context.callbacks().recovery().ownersChange(both, gained)) {
+        if (!services.recovery().ownersChange(both, gained)) {
             return;
         }
         isBusy = true;
@@ -256,10 +258,7 @@ public final class ClusterStates {
             if (failure == null) {
                 MembershipRoutingTable table = all.prepare(next);
                 next.members().forEach(member -> admit.accept(member.id()));
-                context.callbacks()
-                        .lanes()
-                        .get()
-                        .follow(table, () -> context.callbacks().control().accept(() -> use(next, table)));
+                lanes.follow(table, () -> services.control().execute(() -> use(next, table)));
             } else {
                 isBusy = false;
                 LOG.warn("node {}: cannot store {}, will try again: {}", id, next, failure.getMessage());
@@ -270,9 +269,7 @@ public final class ClusterStates {
     /** Stops this node for good: it follows no later state. */
     private void removed() {
         isBusy = true;
-        context.callbacks()
-                .onFatal()
-                .accept(ClusterState.removed(context.settings().nodeId()));
+        services.stopReason().set(ClusterState.removed(services.id()));
     }
 
     private interface Written {
@@ -281,24 +278,21 @@ public final class ClusterStates {
 
     private void write(WriteBatch batch, Durability durability, Written done) {
         try {
-            context.engine()
-                    .write(
-                            batch,
-                            durability,
-                            failure -> context.callbacks().control().accept(() -> done.written(failure)));
+            services.engine()
+                    .write(batch, durability, failure -> services.control().execute(() -> done.written(failure)));
         } catch (StorageException e) {
             done.written(e);
         }
     }
 
     private void use(ClusterState next, MembershipRoutingTable table) {
-        String id = context.settings().nodeId();
+        String id = services.id();
         boolean hasMoved = present.phase() != Phase.STABLE || next.number() > present.number() + 1;
         all.use(table);
         copy(next);
         present = next;
         LOG.info("node {}: {}", id, next);
-        own();
+        lanes.own(services.ownedIn(next));
         settle(next.phase() == Phase.STABLE && hasMoved);
     }
 
@@ -308,7 +302,7 @@ public final class ClusterStates {
      * one may have missed an earlier change.
      */
     private void copy(ClusterState state) {
-        BitSet owned = state.ownedBy(context.settings().nodeId(), context.settings()::replicasMax);
+        BitSet owned = services.ownedIn(state);
         BitSet moving = new BitSet();
         if (state.phase() == Phase.COPYING) {
             MembershipRoutingTable table = all.routing();
@@ -316,41 +310,27 @@ public final class ClusterStates {
                     .filter(partition -> table.movingList(partition) != null)
                     .forEach(moving::set);
         }
-        context.callbacks().recovery().ownersChange(owned, moving);
-    }
-
-    /** Tells the lanes which partitions this node owns. */
-    private void own() {
-        context.callbacks()
-                .lanes()
-                .get()
-                .own(present.ownedBy(context.settings().nodeId(), context.settings()::replicasMax));
+        services.recovery().ownersChange(owned, moving);
     }
 
     /** Copies partitions that this node has got, and deletes those that it has lost, unless that is done. */
     private void settle(boolean isAtRest) {
         long number = present.number();
         boolean drops = isAtRest && !isClean(number);
-        context.callbacks()
-                .lanes()
-                .get()
-                .settle(
-                        drops,
-                        () -> context.callbacks().control().accept(() -> {
-                            isBusy = false;
-                            if (drops) {
-                                // If this is lost, the next start looks once more.
-                                write(
-                                        StoredClusterState.clean(new WriteBatch(), number),
-                                        Durability.BUFFERED,
-                                        failure -> {});
-                            }
-                        }));
+        lanes.settle(
+                drops,
+                () -> services.control().execute(() -> {
+                    isBusy = false;
+                    if (drops) {
+                        // If this is lost, the next start looks once more.
+                        write(StoredClusterState.clean(new WriteBatch(), number), Durability.BUFFERED, failure -> {});
+                    }
+                }));
     }
 
     private boolean isClean(long number) {
         try {
-            return StoredClusterState.isClean(context.engine(), number);
+            return StoredClusterState.isClean(services.engine(), number);
         } catch (StorageException e) {
             // To look once more does no harm.
             return false;
@@ -395,11 +375,7 @@ public final class ClusterStates {
         var unused = proposer.changeAtOnce(now -> now == state ? now.advance() : now)
                 .whenComplete((next, failure) -> {
                     if (failure != null && !(failure instanceof IllegalStateException)) {
-                        LOG.error(
-                                "node {}: cannot go on from {}",
-                                context.settings().nodeId(),
-                                state,
-                                failure);
+                        LOG.error("node {}: cannot go on from {}", services.id(), state, failure);
                     }
                 });
     }
@@ -424,7 +400,7 @@ public final class ClusterStates {
      */
     void chosen(@Nullable ClusterState state) {
         if (state != null) {
-            if (state.present().contains(context.settings().nodeId())) {
+            if (state.present().contains(services.id())) {
                 follow(state, "");
             }
             links.values().stream().filter(link -> !link.isSelf()).forEach(link -> tell(link, state));

@@ -3,20 +3,20 @@ package io.dynamo.core.change;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.spi.Address;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -33,32 +33,28 @@ final class JoinRequestHandler {
     /** Strangers choose the address of the answer, and could fill the log or open connections without end. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final List<Handshake.Setting> agreed;
-    private final Map<String, PeerLink> links;
+    private final Links links;
     private final ClusterStates states;
     private long refusedNanos;
 
-    JoinRequestHandler(
-            MembershipContext context,
-            List<Handshake.Setting> agreed,
-            Map<String, PeerLink> links,
-            ClusterStates states) {
-        this.context = context;
+    JoinRequestHandler(NodeServices services, List<Handshake.Setting> agreed, Links links, ClusterStates states) {
+        this.services = services;
         this.agreed = agreed;
         this.links = links;
         this.states = states;
-        this.refusedNanos = context.runtime().nanoTime() - REFUSAL_NANOS;
+        this.refusedNanos = services.runtime().nanoTime() - REFUSAL_NANOS;
     }
 
     void answer(String from, JoinRequest request) {
-        NodeSettings.Cluster cluster = context.settings().cluster();
+        NodeSettings.Cluster cluster = services.settings().cluster();
         List<String> differences = SharedSettings.differences(agreed, request.settings(), states.present());
         Member known = states.present().member(from);
         boolean isMember = known != null && isIn(states.present(), from);
         if (!request.cluster().equals(cluster.name())) {
             refuse(request.address(), "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there");
-        } else if (!isMember && context.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
+        } else if (!isMember && links.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
             refuse(
                     request.address(),
                     "the certificate of a client is not enough: with TLS, set the same cluster.secret on all nodes"
@@ -70,8 +66,8 @@ final class JoinRequestHandler {
         } else if (!reachesEachOther(request.address())) {
             refuse(
                     request.address(),
-                    "node " + context.settings().nodeId() + " is known as " + own() + ", and this one as "
-                            + request.address() + ": a loopback address is good only if all nodes have one");
+                    "node " + services.id() + " is known as " + own() + ", and this one as " + request.address()
+                            + ": a loopback address is good only if all nodes have one");
         } else if (known != null && isMember && known.address().equals(request.address())) {
             tell(request.address(), states.present());
         } else if (isMember) {
@@ -90,7 +86,7 @@ final class JoinRequestHandler {
     }
 
     private Address own() {
-        Member self = states.present().member(context.settings().nodeId());
+        Member self = states.present().member(services.id());
         return self == null ? new Address("unknown", 0) : self.address();
     }
 
@@ -101,7 +97,7 @@ final class JoinRequestHandler {
 
     /** Notes another address of a member that has lost its disk, unless a node with its id runs at the known one. */
     private void moved(String member, Address address) {
-        PeerLink link = links.get(member);
+        PeerLink link = links.byId().get(member);
         if (link == null || !link.isLinked()) {
             refuseIfFailed(address, states.proposer().changeAtOnce(state -> state.moved(member, address)));
         } else if (link.isSelf()) {
@@ -109,7 +105,7 @@ final class JoinRequestHandler {
         } else {
             // The node at the known address may have died a moment ago. Then the new one asks again, and finds no link.
             long heardNanos = link.heardNanos();
-            context.runtime().schedule(PeerLink.SILENCE_NANOS, () -> {
+            services.runtime().schedule(PeerLink.SILENCE_NANOS, () -> {
                 if (link.heardNanos() != heardNanos) {
                     refuse(address, taken(member));
                 }
@@ -134,22 +130,21 @@ final class JoinRequestHandler {
     }
 
     private void tell(Address to, ClusterState state) {
-        send(to, JoinProof.signed(context.settings().cluster(), ClusterStateCodec.encode(state)));
+        send(to, JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 
     private void refuse(Address to, String why) {
-        long now = context.runtime().nanoTime();
+        long now = services.runtime().nanoTime();
         if (now - refusedNanos >= REFUSAL_NANOS) {
             refusedNanos = now;
             String shown = ForeignText.shown("the node at " + to + " cannot join: " + why);
-            LOG.warn("node {}: {}", context.settings().nodeId(), shown);
-            String cluster = context.settings().cluster().name();
+            LOG.warn("node {}: {}", services.id(), shown);
+            String cluster = services.settings().cluster().name();
             send(to, new ClusterStateMessage(cluster, new byte[0], why, new byte[0]));
         }
     }
 
     private void send(Address to, ClusterStateMessage message) {
-        context.transport()
-                .send(to, new MessageFrame(new Envelope(context.settings().nodeId(), 0, 0, message)));
+        links.transport().send(to, new MessageFrame(new Envelope(services.id(), 0, 0, message)));
     }
 }

@@ -1,9 +1,9 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.Message;
@@ -44,7 +44,7 @@ final class Paxos {
     private static final byte[] NOTHING = {};
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final Map<String, PeerLink> links;
     private Vote vote;
     private @Nullable Proposal running;
@@ -109,12 +109,12 @@ final class Paxos {
      *
      * @throws StorageException if it cannot be read
      */
-    Paxos(MembershipContext context, Map<String, PeerLink> links) {
-        this.context = context;
+    Paxos(NodeServices services, Map<String, PeerLink> links) {
+        this.services = services;
         this.links = links;
-        this.vote = Vote.parse(context.engine().get(KeySpace.META, KEY));
+        this.vote = Vote.parse(services.engine().get(KeySpace.META, KEY));
         this.highestRound = vote.promised();
-        this.lastBallotNanos = context.runtime().nanoTime();
+        this.lastBallotNanos = services.runtime().nanoTime();
     }
 
     boolean isRunning() {
@@ -125,7 +125,7 @@ final class Paxos {
     @Nullable
     ClusterState abandoned(ClusterState present) {
         boolean isOpen = vote.number() == present.number() + 1 && vote.accepted().length > 0;
-        boolean isQuiet = context.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
+        boolean isQuiet = services.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
         return isOpen && isQuiet ? ClusterStateCodec.decode(vote.accepted()) : null;
     }
 
@@ -138,7 +138,7 @@ final class Paxos {
      */
     void propose(ClusterState present, ClusterState successor, Consumer<@Nullable ClusterState> done) {
         List<String> voters = present.voters();
-        int self = voters.indexOf(context.settings().nodeId());
+        int self = voters.indexOf(services.id());
         if (self < 0 || running != null) {
             done.accept(null);
             return;
@@ -148,14 +148,11 @@ final class Paxos {
         highestRound = round;
         Proposal proposal = new Proposal(successor.number(), round, voters, ClusterStateCodec.encode(successor), done);
         running = proposal;
-        context.runtime()
-                .schedule(
-                        TIMEOUT_NANOS,
-                        () -> context.callbacks().control().accept(() -> {
-                            if (running == proposal) {
-                                end(null);
-                            }
-                        }));
+        services.control().schedule(TIMEOUT_NANOS, () -> {
+            if (running == proposal) {
+                end(null);
+            }
+        });
         send(proposal, present);
     }
 
@@ -195,7 +192,7 @@ final class Paxos {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;
         }
-        lastBallotNanos = context.runtime().nanoTime();
+        lastBallotNanos = services.runtime().nanoTime();
         Vote known = vote.number() == ballot.number() ? vote : new Vote(ballot.number(), 0, 0, NOTHING);
         highestRound = Math.max(highestRound, ballot.round());
         if (ballot.round() < known.promised()) {
@@ -219,11 +216,11 @@ final class Paxos {
 
     private void write(Vote next, Runnable written) {
         try {
-            context.engine()
+            services.engine()
                     .write(
                             new WriteBatch().put(KeySpace.META, KEY, next.bytes()),
                             Durability.SYNC,
-                            failure -> context.callbacks().control().accept(() -> {
+                            failure -> services.control().execute(() -> {
                                 if (failure == null) {
                                     written.run();
                                 } else {
@@ -238,7 +235,7 @@ final class Paxos {
     private void logNotStored(StorageException failure) {
         LOG.warn(
                 "node {}: cannot vote on a change of members, as its storage fails: {}",
-                context.settings().nodeId(),
+                services.id(),
                 failure.getMessage());
     }
 

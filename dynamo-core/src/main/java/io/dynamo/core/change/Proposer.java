@@ -1,8 +1,8 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.NodeServices;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ public final class Proposer {
     private static final long CHANGE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final ClusterStates states;
     private final RandomGenerator random;
     private boolean isComputing;
@@ -28,10 +28,10 @@ public final class Proposer {
     private record Change(
             UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {}
 
-    Proposer(MembershipContext context, ClusterStates states) {
-        this.context = context;
+    Proposer(NodeServices services, ClusterStates states) {
+        this.services = services;
         this.states = states;
-        this.random = context.runtime().random("members");
+        this.random = services.runtime().random("members");
     }
 
     /**
@@ -51,18 +51,14 @@ public final class Proposer {
     }
 
     private CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how, long limitNanos) {
-        Change change = new Change(how, context.runtime().nanoTime() + limitNanos, new CompletableFuture<>());
-        onLane(() -> attempt(change));
+        Change change = new Change(how, services.runtime().nanoTime() + limitNanos, new CompletableFuture<>());
+        services.control().execute(() -> attempt(change));
         return change.result();
-    }
-
-    private void onLane(Runnable task) {
-        context.callbacks().control().accept(task);
     }
 
     private void attempt(Change change) {
         ClusterState before = states.present();
-        String id = context.settings().nodeId();
+        String id = services.id();
         if (!before.voters().contains(id)) {
             change.result()
                     .completeExceptionally(new IllegalStateException(
@@ -72,8 +68,8 @@ public final class Proposer {
         } else {
             isComputing = true;
             var unused = CompletableFuture.supplyAsync(
-                            () -> change.how().apply(before), context.runtime().callbacks())
-                    .whenComplete((successor, failure) -> onLane(() -> {
+                            () -> change.how().apply(before), services.runtime().callbacks())
+                    .whenComplete((successor, failure) -> services.control().execute(() -> {
                         isComputing = false;
                         if (failure == null) {
                             propose(change, before, successor);
@@ -105,7 +101,7 @@ public final class Proposer {
     }
 
     private void again(Change change) {
-        if (context.runtime().nanoTime() >= change.deadlineNanos()) {
+        if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
                     .completeExceptionally(new IllegalStateException(
                             "no majority of " + states.present().voters() + " has agreed within "
@@ -115,6 +111,6 @@ public final class Proposer {
             return;
         }
         // Two nodes that propose at the same time must not do so again and again.
-        context.runtime().schedule(AGAIN_NANOS + random.nextLong(AGAIN_NANOS), () -> onLane(() -> attempt(change)));
+        services.control().schedule(AGAIN_NANOS + random.nextLong(AGAIN_NANOS), () -> attempt(change));
     }
 }

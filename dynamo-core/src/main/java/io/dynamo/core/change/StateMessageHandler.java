@@ -1,10 +1,11 @@
 package io.dynamo.core.change;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
@@ -12,7 +13,6 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,26 +21,23 @@ public final class StateMessageHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateMessageHandler.class);
 
-    private final MembershipContext context;
-    private final Map<String, PeerLink> links;
+    private final NodeServices services;
+    private final Links links;
     private final ClusterStates states;
     private final JoinRequestHandler joins;
     private boolean hasWarned;
 
     public StateMessageHandler(
-            MembershipContext context,
-            List<Handshake.Setting> agreed,
-            Map<String, PeerLink> links,
-            ClusterStates states) {
-        this.context = context;
+            NodeServices services, List<Handshake.Setting> agreed, Links links, ClusterStates states) {
+        this.services = services;
         this.links = links;
         this.states = states;
-        this.joins = new JoinRequestHandler(context, agreed, links, states);
+        this.joins = new JoinRequestHandler(services, agreed, links, states);
     }
 
     /** Handles a message; returns false if it is of another kind. */
     public boolean handle(String from, Message message) {
-        PeerLink link = links.get(from);
+        PeerLink link = links.byId().get(from);
         if (message instanceof JoinRequest request) {
             joins.answer(from, request);
         } else if (message instanceof ClusterStateMessage told) {
@@ -59,17 +56,17 @@ public final class StateMessageHandler {
 
     /** As for a node that wants to join, the certificate of a client is not enough. */
     private void learnFromStranger(String from, ClusterStateMessage told) {
-        NodeSettings.Cluster cluster = context.settings().cluster();
-        boolean needsSecret = context.transport().isAuthenticated() && !cluster.hasOwnSecret();
+        NodeSettings.Cluster cluster = services.settings().cluster();
+        boolean needsSecret = links.transport().isAuthenticated() && !cluster.hasOwnSecret();
         if (states.isAlone() && !needsSecret && JoinProof.isSigned(cluster, told)) {
             states.returnTo(ClusterStateCodec.decode(told.state()), from);
         }
     }
 
     private void learn(String from, ClusterStateMessage told) {
-        PeerLink link = links.get(from);
+        PeerLink link = links.byId().get(from);
         boolean isOwnCluster =
-                told.cluster().equals(context.settings().cluster().name());
+                told.cluster().equals(services.settings().cluster().name());
         if (!isOwnCluster || !told.refusal().isEmpty()) {
             return;
         }
@@ -86,14 +83,13 @@ public final class StateMessageHandler {
                 LOG.warn(
                         "node {}: ignored {} of another cluster with the name {}, which {} belongs to: give each"
                                 + " cluster its own cluster.name",
-                        context.settings().nodeId(),
+                        services.id(),
                         state,
                         told.cluster(),
                         link);
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn(
-                    "node {}: ignored a message from {}: {}", context.settings().nodeId(), link, e.getMessage());
+            LOG.warn("node {}: ignored a message from {}: {}", services.id(), link, e.getMessage());
         }
     }
 }

@@ -57,14 +57,13 @@ public final class StoreClient<V> {
             WriteWindow writes) {
         this.node = node;
         this.definition = definition;
-        this.resolver = new RequestOptionResolver(node.context().settings(), node::routing, definition.name());
+        this.resolver = new RequestOptionResolver(node.settings(), node::routing, definition.name());
         this.tokens = tokens;
         this.ids = ids;
         this.writes = writes;
-        this.sessionTokens = new SessionTokens(
-                node.context().settings(), tokens, () -> node.runtime().wallMillis());
-        this.isLastWriteOnly =
-                node.context().settings().store(definition.name()).mode() == Mode.LWW;
+        this.sessionTokens =
+                new SessionTokens(node.settings(), tokens, () -> node.runtime().wallMillis());
+        this.isLastWriteOnly = node.settings().store(definition.name()).mode() == Mode.LWW;
     }
 
     /**
@@ -204,7 +203,7 @@ public final class StoreClient<V> {
      * Refuses a write id that is too old to be retried, or so far in the future that it would be remembered too long.
      */
     private void checkTimeOf(Option.Id given) {
-        NodeSettings.Requests requests = node.context().settings().requests();
+        NodeSettings.Requests requests = node.settings().requests();
         long age = node.runtime().wallMillis() - given.id().epochMillis();
         long windowMillis = requests.idTtl().toMillis();
         long skewMillis = requests.clockSkewMax().toMillis();
@@ -281,7 +280,7 @@ public final class StoreClient<V> {
 
     private byte[] encode(String key, V value) {
         byte[] bytes = Objects.requireNonNull(definition.codec().encode(value), "a codec must not return null");
-        int max = node.context().settings().limits().valueBytesMax();
+        int max = node.settings().limits().valueBytesMax();
         if (bytes.length > max) {
             throw new IllegalArgumentException("the value of " + definition.name() + "/" + key + " has " + bytes.length
                     + " bytes; limits.value is " + max + " bytes");
@@ -291,7 +290,7 @@ public final class StoreClient<V> {
 
     private byte[] bytes(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        int max = node.context().settings().limits().keyBytesMax();
+        int max = node.settings().limits().keyBytesMax();
         if (bytes.length == 0 || bytes.length > max) {
             throw new IllegalArgumentException("a key of " + bytes.length + " bytes in store " + definition.name()
                     + "; 1 to " + max + " bytes (limits.key) are allowed");

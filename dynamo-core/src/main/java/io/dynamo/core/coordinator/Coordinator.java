@@ -7,11 +7,12 @@ import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.admission.OperationLimit;
+import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.PendingHandoffs;
 import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
@@ -35,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordinator {
 
-    private final CoordinatorContext context;
-    private final PeerContext shared;
+    private final LaneServices services;
+    private final NodeSettings.Requests settings;
+    private final OperationLimit limit;
     private final PendingRequests requests;
     private final Replica replica;
     private final PendingHandoffs handoffs;
@@ -46,22 +48,16 @@ public final class Coordinator {
     /**
      * Creates the coordinator of one lane.
      *
-     * @param context shared by all lanes of the node, with the routing table of this one
-     * @param requests the pending requests of the lane
-     * @param replica the lane's records
-     * @param handoffs takes note of writes that other owners missed
+     * @param limit the node's limit of concurrent operations
+     * @param handoffs records the writes that other owners missed
      * @param random chooses the reads that repair all replicas
      */
-    public Coordinator(
-            CoordinatorContext context,
-            PendingRequests requests,
-            Replica replica,
-            PendingHandoffs handoffs,
-            RandomGenerator random) {
-        this.context = context;
-        this.shared = context.shared();
-        this.requests = requests;
-        this.replica = replica;
+    public Coordinator(LaneServices services, OperationLimit limit, PendingHandoffs handoffs, RandomGenerator random) {
+        this.services = services;
+        this.settings = services.settings().requests();
+        this.limit = limit;
+        this.requests = services.requests();
+        this.replica = services.replica();
         this.handoffs = handoffs;
         this.random = random;
     }
@@ -79,7 +75,7 @@ public final class Coordinator {
             return;
         }
         ReadRequest read = new ReadRequest(this, store, key, plan, result);
-        boolean all = plan.askAll() || random.nextDouble() < context.limits().repairSample();
+        boolean all = plan.askAll() || random.nextDouble() < settings.repairSample();
         // Callers choose R = 1 for cheap reads, so these are never sampled for read repair.
         read.start(plan.askAll() || all && plan.r() > 1 ? read.targetCount() : plan.r());
     }
@@ -105,7 +101,7 @@ public final class Coordinator {
         }
         boolean isOwner = owners().owns(key);
         PreferenceList list = PreferenceList.of(routing(), store.name(), key.partition());
-        Peer[] others = isOwner && StorageRoom.isThere(shared.engine(), replica, store, key, command)
+        Peer[] others = isOwner && StorageRoom.isThere(services.engine(), replica, store, key, command)
                 ? new Peer[0]
                 : isOwner
                         ? CoordinatorSelection.others(list.peers(), list.n())
@@ -139,7 +135,6 @@ public final class Coordinator {
             return false;
         }
         CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(key, command, result);
-        OperationLimit limit = context.limit();
         if (!limit.enter()) {
             reported.completeExceptionally(
                     new OverloadedException("put " + key + ": " + limit.refusal(), OperationLimit.RETRY_AFTER));
@@ -206,7 +201,7 @@ public final class Coordinator {
      * @param answer receives the page, without a request id
      */
     public void listKeys(String store, int partition, byte[] after, int limit, KeyLister.Answer answer) {
-        KeyLister.list(shared.engine(), replica, new KeyLister.Range(store, partition, after, limit), answer);
+        KeyLister.list(services.engine(), replica, new KeyLister.Range(store, partition, after, limit), answer);
     }
 
     /** Coordinates a write on this node, as an owner or as a fallback. */
@@ -244,7 +239,7 @@ public final class Coordinator {
     }
 
     boolean isRecovering(String store, int partition) {
-        return shared.isRecovering(store, partition);
+        return services.isRecovering(store, partition);
     }
 
     private static void attempt(StoredKey key, CompletableFuture<CoordinatedWrite> result, Runnable step) {
@@ -270,14 +265,14 @@ public final class Coordinator {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
         CompletableFuture<CoordinatedRead> read = new CompletableFuture<>();
-        long startNanos = shared.runtime().nanoTime();
+        long startNanos = services.runtime().nanoTime();
         ReadRequest.beforeMint(this, store, key, command.id(), plan.timeoutNanos() / 2, read);
         var unused = read.whenComplete((found, failure) -> {
             if (isClosed) {
                 result.completeExceptionally(closed(key));
                 return;
             }
-            long leftNanos = plan.timeoutNanos() - (shared.runtime().nanoTime() - startNanos);
+            long leftNanos = plan.timeoutNanos() - (services.runtime().nanoTime() - startNanos);
             WritePlan rest = plan.within(Math.max(1, leftNanos));
             VersionSet known = found == null ? VersionSet.EMPTY : found.set();
             if (owners().owns(key)) {
@@ -337,15 +332,15 @@ public final class Coordinator {
             return;
         }
         WriteLimits.check(replica, store, key, command);
-        StorageRoom.require(shared.engine(), replica, store, key, command);
+        StorageRoom.require(services.engine(), replica, store, key, command);
         request.begin();
     }
 
     private void refuseOldWriteId(WriteCommand command) {
-        long age = shared.runtime().wallMillis() - command.id().epochMillis();
-        if (command.isRetry() && age > context.limits().idTtlMillis()) {
+        long age = services.runtime().wallMillis() - command.id().epochMillis();
+        if (command.isRetry() && age > settings.idTtl().toMillis()) {
             throw new WriteIdException("write id " + command.id() + " is " + age
-                    + " ms old; write-id.retention is " + context.limits().idTtlMillis()
+                    + " ms old; write-id.retention is " + settings.idTtl().toMillis()
                     + " ms, so it is no longer known whether it was applied");
         }
     }
@@ -361,7 +356,7 @@ public final class Coordinator {
             return true;
         }
         if (requests.isFull()) {
-            shared.stats().shed();
+            services.stats().shed();
             result.completeExceptionally(new OverloadedException(
                     requests.size() + " requests are pending on one lane of this node: retry later",
                     OperationLimit.RETRY_AFTER));
@@ -381,8 +376,8 @@ public final class Coordinator {
                 overdue = Math.max(overdue, peer.isSelf() ? 0 : peer.overdueNanos());
             }
         }
-        CoordinatorContext.Limits limits = context.limits();
-        return Math.min(limits.hedgeMaxNanos(), Math.max(limits.hedgeMinNanos(), overdue));
+        return Math.min(
+                settings.hedgeMax().toNanos(), Math.max(settings.hedgeMin().toNanos(), overdue));
     }
 
     PendingRequests requests() {
@@ -394,7 +389,7 @@ public final class Coordinator {
     }
 
     NodeRuntime runtime() {
-        return shared.runtime();
+        return services.runtime();
     }
 
     Replica replica() {
@@ -402,22 +397,22 @@ public final class Coordinator {
     }
 
     RoutingTable routing() {
-        return shared.routing().get();
+        return services.routing();
     }
 
     Peer self() {
-        return shared.self();
+        return services.self();
     }
 
     ReplicaLookup owners() {
-        return shared.owners();
+        return services.owners();
     }
 
     NodeStats stats() {
-        return shared.stats();
+        return services.stats();
     }
 
     EventSink events() {
-        return shared.events();
+        return services.events();
     }
 }

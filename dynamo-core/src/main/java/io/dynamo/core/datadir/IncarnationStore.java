@@ -10,6 +10,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,14 +43,7 @@ public final class IncarnationStore {
     private volatile boolean hasLooked;
     private volatile String problem = "not started";
 
-    /**
-     * Creates the store without a current incarnation; {@link #start} draws one.
-     *
-     * @param runtime the clock and the random numbers
-     * @param engine the storage
-     * @param directory the id of the data directory
-     */
-    public IncarnationStore(NodeRuntime runtime, StorageEngine engine, byte[] directory) {
+    private IncarnationStore(NodeRuntime runtime, StorageEngine engine, byte[] directory) {
         this.runtime = runtime;
         this.engine = engine;
         this.directory = directory.clone();
@@ -57,11 +51,31 @@ public final class IncarnationStore {
     }
 
     /**
+     * Starts the first incarnation of this process.
+     *
+     * @param directory the id of the data directory
+     * @return the store, once the incarnation is durable; fails with a {@link StorageException}
+     */
+    public static CompletableFuture<IncarnationStore> open(
+            NodeRuntime runtime, StorageEngine engine, byte[] directory) {
+        IncarnationStore store = new IncarnationStore(runtime, engine, directory);
+        CompletableFuture<IncarnationStore> opened = new CompletableFuture<>();
+        store.start(failure -> {
+            if (failure == null) {
+                opened.complete(store);
+            } else {
+                opened.completeExceptionally(failure);
+            }
+        });
+        return opened;
+    }
+
+    /**
      * Draws a new incarnation and makes it durable.
      *
      * @param done receives null or the failure
      */
-    public void start(Consumer<@Nullable StorageException> done) {
+    private void start(Consumer<@Nullable StorageException> done) {
         try {
             long last = lastStart();
             // Later than all earlier incarnations of this directory, even if the wall clock went back.
@@ -95,6 +109,11 @@ public final class IncarnationStore {
         return stored == null
                 ? startedMillis
                 : Math.max(startedMillis, StartupCheckpoint.startedMillis(stored, directory));
+    }
+
+    /** Returns the id of the data directory. The caller must not change it. */
+    public byte[] directory() {
+        return directory;
     }
 
     /** Returns the state of the directory at the start of this process. */

@@ -8,6 +8,7 @@ import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
+import io.dynamo.core.membership.Membership;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
@@ -322,6 +323,6 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     private NodeSettings settings() {
-        return core.context().settings();
+        return core.settings();
     }
 }

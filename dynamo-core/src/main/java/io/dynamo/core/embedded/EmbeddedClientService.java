@@ -63,7 +63,7 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public String cluster() {
-        return core.context().settings().cluster().name();
+        return core.settings().cluster().name();
     }
 
     @Override
@@ -101,7 +101,7 @@ final class EmbeddedClientService implements ClientService {
     }
 
     private StoreView view(StoreQuorum quorum) {
-        NodeSettings.Mode mode = core.context().settings().store(quorum.store()).mode();
+        NodeSettings.Mode mode = core.settings().store(quorum.store()).mode();
         return new StoreView(quorum.store(), quorum.n(), mode == NodeSettings.Mode.LWW);
     }
 

@@ -74,11 +74,9 @@ public final class EmbeddedNode implements DynamoNode {
     public EmbeddedNode(NodeCore core, Runnable release) {
         this.core = core;
         this.release = release;
-        NodeSettings.Cluster cluster = core.context().settings().cluster();
+        NodeSettings.Cluster cluster = core.settings().cluster();
         this.tokens = new ContextTokens(
-                cluster.name(),
-                cluster.secret(),
-                core.context().settings().limits().contextBytesMax());
+                cluster.name(), cluster.secret(), core.settings().limits().contextBytesMax());
         this.ids = new WriteIdGenerator(core.runtime());
         this.writes = new WriteWindow(core.runtime()::nanoTime, core.runtime().answers());
         this.inspector = new EmbeddedInspector(core);
@@ -96,7 +94,7 @@ public final class EmbeddedNode implements DynamoNode {
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
         checkName(name);
-        StoreSettings settings = core.context().settings().store(name);
+        StoreSettings settings = core.settings().store(name);
         if (settings.mode() == Mode.LWW && reconciler != Reconciler.<V>lastWriteWins()) {
             throw new IllegalArgumentException(
                     "stores." + name + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()");
@@ -163,8 +161,7 @@ public final class EmbeddedNode implements DynamoNode {
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
-        String shipped = core.context()
-                .settings()
+        String shipped = core.settings()
                 .store(name)
                 .reconciler()
                 .orElseThrow(() -> new IllegalArgumentException("stores." + name
@@ -238,7 +235,7 @@ public final class EmbeddedNode implements DynamoNode {
      * @return the figures by name, in dotted lower case
      */
     public Map<String, Long> storageFigures() {
-        return core.context().storage().engine().statistics();
+        return core.engine().statistics();
     }
 
     /** Returns whether the other members refuse this node because another node with its id may still run. */
@@ -268,8 +265,7 @@ public final class EmbeddedNode implements DynamoNode {
 
     @Override
     public void close() {
-        long limit = core.context()
-                .settings()
+        long limit = core.settings()
                 .storeDefaults()
                 .defaults()
                 .timeout()

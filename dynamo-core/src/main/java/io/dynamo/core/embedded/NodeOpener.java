@@ -11,7 +11,6 @@ import io.dynamo.core.config.PluginSelection;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.NodeContext;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.storage.MemoryStorageProvider;
@@ -221,11 +220,12 @@ final class NodeOpener {
                 .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
         try {
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
-            CompletableFuture<NodeCore> started = NodeCore.start(new NodeContext(
+            CompletableFuture<NodeCore> started = NodeCore.start(
                     withBoundAddress(effective, endpoint.address()),
-                    new NodeContext.Host(runtime, false, lanes),
-                    new NodeContext.Storage(engine, defaultDurability),
-                    endpoint));
+                    runtime,
+                    engine,
+                    endpoint,
+                    new NodeCore.Host(lanes, false, defaultDurability));
             NodeCore core = runtime.await(started, START_LIMIT.toNanos());
             runtime.onBroken(core::broken);
             EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));

@@ -6,15 +6,14 @@ import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.handoff.HandoffRequest.Ending;
 import io.dynamo.core.handoff.PendingHandoffs.HandoffItem;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
-import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.RecordEvents;
-import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.StorageException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +49,10 @@ public final class Handoff {
     private static final int PAGE_ENTRIES = 16;
     private static final long PAGE_BYTES = 64 << 10;
 
-    private final PeerContext context;
-    private final PendingRequests requests;
+    private final LaneServices services;
     private final PendingHandoffs pending;
     private final BackgroundRateLimiter limiter;
-    private final Function<String, StorePolicy> stores;
+    // From this age on, hints go to other owners if their target is unreachable.
     private final long ageMaxMillis;
     private final List<HandoffRequest> open = new ArrayList<>(WINDOW);
     private final Deque<Delivery> page = new ArrayDeque<>();
@@ -112,30 +109,18 @@ public final class Handoff {
 
     private record RecoveringPartition(String target, int partition) {}
 
-    /**
-     * Creates the handoff of a lane.
-     *
-     * @param context the services of the lane
-     * @param requests the pending requests of the lane
-     * @param pending what there is to deliver
-     * @param limiter the rate limit
-     * @param stores the policy of each store, by name
-     * @param ageMaxMillis the age from which on hints go to other owners if a target is unreachable
-     */
-    public Handoff(
-            PeerContext context,
-            PendingRequests requests,
-            PendingHandoffs pending,
-            BackgroundRateLimiter limiter,
-            Function<String, StorePolicy> stores,
-            long ageMaxMillis) {
-        this.context = context;
-        this.requests = requests;
+    /** Creates the handoff of a lane. */
+    public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter) {
+        this.services = services;
         this.pending = pending;
         this.limiter = limiter;
-        this.stores = stores;
-        this.ageMaxMillis = ageMaxMillis;
-        this.ageCheckedNanos = context.runtime().nanoTime() - AGE_CHECK_NANOS;
+        this.ageMaxMillis = services.settings()
+                .limits()
+                .hints()
+                .ageMax()
+                .map(Duration::toMillis)
+                .orElse(Long.MAX_VALUE);
+        this.ageCheckedNanos = services.runtime().nanoTime() - AGE_CHECK_NANOS;
         this.scan = pending.scan();
         pending.whenNotEmpty(this::arm);
     }
@@ -143,7 +128,7 @@ public final class Handoff {
     /** Starts a round at once, because a node is reachable again or has restarted. */
     public void returned(Peer target) {
         notBefore.remove(target.id());
-        roundNotBeforeNanos = context.runtime().nanoTime();
+        roundNotBeforeNanos = services.runtime().nanoTime();
         begin();
     }
 
@@ -164,13 +149,13 @@ public final class Handoff {
     }
 
     RoutingTable routing() {
-        return context.routing().get();
+        return services.routing();
     }
 
     private void arm() {
         if (!isArmed && !isClosed) {
             isArmed = true;
-            context.runtime().schedule(ROUND_NANOS, () -> requests.lane().execute(this::round));
+            services.lane().schedule(ROUND_NANOS, this::round);
         }
     }
 
@@ -185,12 +170,12 @@ public final class Handoff {
     /** Starts a round, unless one is running. */
     private void begin() {
         boolean isFullRoundDue = placement != routing().digest() || isAgeCheckDue();
-        boolean isTime = context.runtime().nanoTime() - roundNotBeforeNanos >= 0;
+        boolean isTime = services.runtime().nanoTime() - roundNotBeforeNanos >= 0;
         if (isIdle && !isClosed && (isFullRoundDue || isTime && isAnyTargetReachable())) {
             isIdle = false;
             isFullRound = isFullRoundDue;
             isNewPlacement = placement != routing().digest();
-            ageCheckedNanos = context.runtime().nanoTime();
+            ageCheckedNanos = services.runtime().nanoTime();
             scan = pending.scan();
             roundPlacement = routing().digest();
             recovering.clear();
@@ -199,11 +184,11 @@ public final class Handoff {
     }
 
     private boolean isAgeCheckDue() {
-        return context.runtime().nanoTime() - ageCheckedNanos >= AGE_CHECK_NANOS && isTooOld(pending.oldestMillis());
+        return services.runtime().nanoTime() - ageCheckedNanos >= AGE_CHECK_NANOS && isTooOld(pending.oldestMillis());
     }
 
     private boolean isTooOld(long sinceMillis) {
-        return sinceMillis != 0 && context.runtime().wallMillis() - sinceMillis > ageMaxMillis;
+        return sinceMillis != 0 && services.runtime().wallMillis() - sinceMillis > ageMaxMillis;
     }
 
     /** Returns whether there is a reachable node with records to deliver, or will be, as their target was removed. */
@@ -269,21 +254,18 @@ public final class Handoff {
      */
     private void pause(long nanos) {
         isPaused = true;
-        context.runtime()
-                .schedule(
-                        nanos,
-                        () -> requests.lane().execute(() -> {
-                            isPaused = false;
-                            sendNext();
-                        }));
+        services.lane().schedule(nanos, () -> {
+            isPaused = false;
+            sendNext();
+        });
     }
 
     private void send(Delivery delivery) {
         HandoffItem record = delivery.item();
         boolean isSynced =
-                !record.isMissedWrite() && stores.apply(record.key().store()).syncsHandovers();
+                !record.isMissedWrite() && services.policy(record.key().store()).syncsHandovers();
         HandoffRequest request =
-                new HandoffRequest(requests, this, record, delivery.target(), isSynced, delivery.page());
+                new HandoffRequest(services.requests(), this, record, delivery.target(), isSynced, delivery.page());
         if (request.start()) {
             open.add(request);
         } else {
@@ -311,7 +293,7 @@ public final class Handoff {
 
     private void tellDelivered(HandoffRequest request) {
         StoredKey key = request.item.key();
-        context.events()
+        services.events()
                 .tell(
                         HintDelivered.class,
                         (node, at) ->
@@ -320,7 +302,7 @@ public final class Handoff {
 
     private void tellRefused(HandoffRequest request, String reason) {
         StoredKey key = request.item.key();
-        context.events()
+        services.events()
                 .tell(
                         HintRefused.class,
                         (node, at) -> new HintRefused(
@@ -328,12 +310,12 @@ public final class Handoff {
     }
 
     private void backOff(Peer target) {
-        notBefore.put(target.id(), context.runtime().nanoTime() + BACK_OFF_NANOS);
+        notBefore.put(target.id(), services.runtime().nanoTime() + BACK_OFF_NANOS);
     }
 
     private boolean isReachable(Peer target) {
         Long until = notBefore.get(target.id());
-        return target.isUp() && (until == null || context.runtime().nanoTime() - until >= 0);
+        return target.isUp() && (until == null || services.runtime().nanoTime() - until >= 0);
     }
 
     private boolean isUnderWay(Delivery delivery) {
@@ -388,13 +370,13 @@ public final class Handoff {
         // Only now: a round that failed to read must be repeated for the new placement.
         placement = roundPlacement;
         if (!recovering.isEmpty()) {
-            roundNotBeforeNanos = context.runtime().nanoTime() + BACK_OFF_NANOS;
+            roundNotBeforeNanos = services.runtime().nanoTime() + BACK_OFF_NANOS;
         }
         logRedirected();
     }
 
     private void plan(HandoffItem record) {
-        ReplicaLookup owners = context.owners();
+        ReplicaLookup owners = services.owners();
         if (record.isMissedWrite()) {
             planMissedWrites(record);
             return;
@@ -430,7 +412,7 @@ public final class Handoff {
     }
 
     private List<String> remaining(StoredKey key) {
-        return context.owners().of(key).stream()
+        return services.owners().of(key).stream()
                 .filter(owner -> !owner.isRemoved())
                 .map(Peer::id)
                 .toList();
@@ -438,7 +420,7 @@ public final class Handoff {
 
     /** Returns the reachable owners of a key that are not in a list. */
     private List<Peer> othersThan(List<Peer> some, StoredKey key) {
-        return context.owners().of(key).stream()
+        return services.owners().of(key).stream()
                 .filter(peer -> !some.contains(peer) && isReachable(peer))
                 .toList();
     }
@@ -448,7 +430,7 @@ public final class Handoff {
             LOG.info(
                     "node {}: {} hints are older than hints.max-age; they are delivered to other owners, and the"
                             + " unreachable owners get them later by anti-entropy",
-                    context.self().id(),
+                    services.self().id(),
                     redirected);
             redirected = 0;
         }
@@ -456,7 +438,7 @@ public final class Handoff {
 
     /** Plans to send a missed write. If this node or the target is no owner any more, anti-entropy repairs the key. */
     private void planMissedWrites(HandoffItem record) {
-        ReplicaLookup owners = context.owners();
+        ReplicaLookup owners = services.owners();
         boolean isOwn = owners.owns(record.key());
         for (String id : record.targets()) {
             Peer owner = isOwn ? owners.owner(record.key(), id) : null;

@@ -7,9 +7,9 @@ import io.dynamo.core.replica.CommitParticipant;
 import io.dynamo.core.replica.Hint;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -37,14 +37,13 @@ public final class PendingHandoffs implements CommitParticipant {
      * Starts without hints; those from before the start are counted later, see {@link #countMore}.
      *
      * @param replica the lane's records and hints
-     * @param context has the storage and the listeners
      * @param quota the room for hints on this node
      */
-    public PendingHandoffs(Replica replica, ReplicaContext context, HintQuota quota) {
+    public PendingHandoffs(Replica replica, NodeServices node, HintQuota quota) {
         this.replica = replica;
-        this.hints = new HintStore(context.engine(), quota);
+        this.hints = new HintStore(node.engine(), quota);
         this.missedWrites = new LaneMissedWrites(quota.missedWrites());
-        this.events = context.events();
+        this.events = node.events();
     }
 
     /** Counts a hint, or refuses it for lack of room. */

@@ -1,28 +1,24 @@
 package io.dynamo.core.link;
 
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.spi.Transport;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The links to all members, by node id, and the routing table that connects them with partitions. Thread: any. */
-public final class Links {
+public final class Links implements PeerLink.Sender {
 
-    private final PeerLink.Sender sender;
+    private final Transport transport;
     private final NodeSettings settings;
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
     private volatile MembershipRoutingTable routing;
 
-    /**
-     * Makes the links of a cluster state.
-     *
-     * @param sender this node's part of every frame
-     * @param settings N, R and W as configured
-     * @param state the state
-     */
-    public Links(PeerLink.Sender sender, NodeSettings settings, ClusterState state) {
-        this.sender = sender;
+    /** Makes the links of a cluster state. */
+    public Links(Transport transport, NodeSettings settings, ClusterState state) {
+        this.transport = transport;
         this.settings = settings;
         this.routing = prepare(state);
     }
@@ -38,10 +34,14 @@ public final class Links {
     /** Makes links to the members of a state, and returns its routing table. */
     public MembershipRoutingTable prepare(ClusterState state) {
         for (ClusterState.Member member : state.members()) {
-            links.computeIfAbsent(member.id(), id -> new PeerLink(sender, id, member.address()))
+            links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, member.address()))
                     .follow(member);
         }
         return new MembershipRoutingTable(state, settings, this::to);
+    }
+
+    public Peer self() {
+        return to(id());
     }
 
     private PeerLink to(String id) {
@@ -59,5 +59,20 @@ public final class Links {
     /** From now on this node's messages follow a routing table. */
     public void use(MembershipRoutingTable table) {
         routing = table;
+    }
+
+    @Override
+    public String id() {
+        return settings.nodeId();
+    }
+
+    @Override
+    public long placement() {
+        return routing.digest();
+    }
+
+    @Override
+    public Transport transport() {
+        return transport;
     }
 }

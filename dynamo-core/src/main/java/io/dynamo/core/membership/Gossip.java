@@ -2,11 +2,11 @@ package io.dynamo.core.membership;
 
 import io.dynamo.api.NodeEvent.GossipRound;
 import io.dynamo.core.change.ClusterStates;
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.recovery.DirectoryTable;
 import io.dynamo.core.recovery.DirectoryTableCodec;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.Message;
@@ -34,7 +34,7 @@ final class Gossip {
 
     private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final Map<String, PeerLink> links;
     private final DataDirectoryRegistry directories;
     private final ClusterStates states;
@@ -50,17 +50,17 @@ final class Gossip {
      * @param retired called for each link to a member whose directory was replaced
      */
     Gossip(
-            MembershipContext context,
+            NodeServices services,
             Map<String, PeerLink> links,
             DataDirectoryRegistry directories,
             ClusterStates states,
             Consumer<PeerLink> retired) {
-        this.context = context;
+        this.services = services;
         this.links = links;
         this.directories = directories;
         this.states = states;
         this.retired = retired;
-        this.random = context.runtime().random("gossip");
+        this.random = services.runtime().random("gossip");
     }
 
     /** Begins a round with one random member; runs every second. */
@@ -101,11 +101,7 @@ final class Gossip {
         try {
             theirs = DirectoryTableCodec.decode(message.table());
         } catch (IllegalArgumentException e) {
-            LOG.warn(
-                    "node {}: rejected a gossip message from {}: {}",
-                    context.settings().nodeId(),
-                    member,
-                    e.getMessage());
+            LOG.warn("node {}: rejected a gossip message from {}: {}", services.id(), member, e.getMessage());
             return;
         }
         // A member with a later cluster state may know nodes that this one does not know yet.
@@ -125,8 +121,6 @@ final class Gossip {
     }
 
     private void told(PeerLink member, boolean changed) {
-        context.callbacks()
-                .events()
-                .tell(GossipRound.class, (node, at) -> new GossipRound(node, at, member.id(), changed));
+        services.events().tell(GossipRound.class, (node, at) -> new GossipRound(node, at, member.id(), changed));
     }
 }

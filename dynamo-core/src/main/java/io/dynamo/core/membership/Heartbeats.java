@@ -2,9 +2,9 @@ package io.dynamo.core.membership;
 
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.link.HeartbeatTimes;
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 /** Creates this node's heartbeats: numbered {@link Handshake} messages. Thread: any. */
 final class Heartbeats {
 
-    private final MembershipContext context;
+    private final NodeServices services;
+    private final long session;
     private final List<Handshake.Setting> agreed;
     private final StaleDiskDetector staleDiskDetector;
     private final ClusterStates states;
@@ -28,16 +29,18 @@ final class Heartbeats {
     private volatile BooleanSupplier isCatchingUp = () -> true;
 
     Heartbeats(
-            MembershipContext context,
+            NodeServices services,
+            long session,
             List<Handshake.Setting> agreed,
             StaleDiskDetector staleDiskDetector,
             ClusterStates states) {
         this.states = states;
-        this.context = context;
+        this.services = services;
+        this.session = session;
         this.agreed = agreed;
         this.staleDiskDetector = staleDiskDetector;
         this.times = new HeartbeatTimes(
-                context.settings().requests().messageLifetime().toNanos());
+                services.settings().requests().messageLifetime().toNanos());
         round();
     }
 
@@ -49,12 +52,12 @@ final class Heartbeats {
 
     /** Begins a round: a frame that names the next heartbeat was sent after this time. */
     void round() {
-        times.note(numbers.get() + 1, context.runtime().nanoTime());
+        times.note(numbers.get() + 1, services.runtime().nanoTime());
     }
 
     /** Returns whether a frame may be older than {@code message.lifetime}. */
     boolean isTooOld(Envelope envelope) {
-        return times.isTooOld(envelope.heard(), context.runtime().nanoTime());
+        return times.isTooOld(envelope.heard(), services.runtime().nanoTime());
     }
 
     /**
@@ -67,19 +70,17 @@ final class Heartbeats {
         // Read first: what this node had done in an earlier state must not count for this one.
         long stateNumber = states.number();
         return new Handshake(
-                context.settings().cluster().name(),
+                services.settings().cluster().name(),
                 Handshake.PROTOCOL,
-                context.self().directory(),
-                context.self().session(),
+                services.incarnations().directory(),
+                session,
                 isLinked ? List.of() : agreed,
                 numbers.incrementAndGet(),
                 staleDiskDetector.state(isLinked),
                 background.get(),
                 !to.isLinked() || isCatchingUp.getAsBoolean(),
                 stateNumber,
-                context.callbacks()
-                        .recovery()
-                        .count(context.settings().cluster().partitions()),
+                services.recovery().count(services.partitions()),
                 stateNumber == 0 ? null : states.ownAddress());
     }
 
@@ -98,8 +99,7 @@ final class Heartbeats {
      */
     void askBack(PeerLink link, Handshake handshake) {
         if (link.replyPending(true)) {
-            String why =
-                    "its data directory is new to node " + context.settings().nodeId() + ", which is checking it";
+            String why = "its data directory is new to node " + services.id() + ", which is checking it";
             link.sendUnlinked(new HandshakeResponse(
                     Verdict.refused(why), next(link, false), handshake.session(), handshake.number()));
         } else {

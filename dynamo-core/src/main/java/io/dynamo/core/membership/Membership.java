@@ -4,11 +4,10 @@ import io.dynamo.api.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.change.StateMessageHandler;
 import io.dynamo.core.datadir.DirectoryId;
-import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.link.DetectorState;
 import io.dynamo.core.link.FailureDetector;
+import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.peer.Peer;
@@ -18,6 +17,7 @@ import io.dynamo.core.recovery.DataLossDetector;
 import io.dynamo.core.recovery.DirectoryHighWaterMarks;
 import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
@@ -26,7 +26,6 @@ import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.spi.StorageException;
-import io.dynamo.spi.Transport;
 import io.dynamo.spi.WriteBatch;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any; handshakes are confined to the control lane.
  */
-public final class Membership implements PeerLink.Sender {
+public final class Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -57,7 +56,8 @@ public final class Membership implements PeerLink.Sender {
     // Takes the place of the lane in a request id: answers to probes concern only the failure detector.
     private static final long NO_LANE = 0xff;
 
-    private final MembershipContext context;
+    private final NodeServices services;
+    private final long session;
     private final Links all;
     private final Map<String, PeerLink> links;
     private final ClusterStates states;
@@ -78,38 +78,31 @@ public final class Membership implements PeerLink.Sender {
     private volatile long roundDueNanos;
     private volatile Consumer<Peer> onLinked = peer -> {};
 
-    /**
-     * Creates the members without links.
-     *
-     * @param context what it needs from the node
-     */
-    public Membership(MembershipContext context) {
-        this.context = context;
-        ClusterState state = StoredClusterState.read(context.engine(), context.settings());
-        this.all = new Links(this, context.settings(), state);
+    /** Starts with the stored cluster state, and without a link to any of its members. */
+    public Membership(NodeServices services, Links all, Lanes lanes, ClusterState state) {
+        this.services = services;
+        // Not derived from the incarnation, which every context token shows to clients: the session is known to
+        // members only. Never 0, which stands for "no handshake yet".
+        this.session = services.runtime().random("session").nextLong() | 1L;
+        this.all = all;
         this.links = all.byId();
         this.detector = new FailureDetector(
                 new DetectorState.DetectorLimits(
-                        context.settings().detector().suspectAfter().toNanos(),
-                        context.settings().detector().probeBackoffMax().toNanos()),
-                context.callbacks().events(),
+                        services.settings().detector().suspectAfter().toNanos(),
+                        services.settings().detector().probeBackoffMax().toNanos()),
+                services.events(),
                 this::probe);
-        List<Handshake.Setting> agreed = SharedSettings.of(context.settings());
-        this.directories = new DataDirectoryRegistry(
-                new DataDirectoryRegistry.Own(
-                        id(), DirectoryId.of(context.self().directory())),
-                links.keySet(),
-                context.engine(),
-                task -> context.callbacks().control().accept(task));
-        this.states = new ClusterStates(context, all, state, directories::admit);
-        this.gossip = new Gossip(context, links, directories, states, this::refuseRetired);
-        this.dataLoss = new DataLossDetector(context, links.values(), states::present, directories);
-        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(context.engine());
-        this.staleDisk = new StaleDiskDetector(context, dataLoss::ownPartitions, directories);
-        this.heartbeats = new Heartbeats(context, agreed, staleDisk, states);
+        List<Handshake.Setting> agreed = SharedSettings.of(services.settings());
+        this.directories = new DataDirectoryRegistry(services, links.keySet());
+        this.states = new ClusterStates(services, all, lanes, state, directories::admit);
+        this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
+        this.dataLoss = new DataLossDetector(services, links.values(), states::present, directories);
+        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.engine());
+        this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions, directories);
+        this.heartbeats = new Heartbeats(services, session, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
-                context.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::present);
-        this.stateMessages = new StateMessageHandler(context, agreed, links, states);
+                services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::present);
+        this.stateMessages = new StateMessageHandler(services, agreed, all, states);
     }
 
     /**
@@ -122,13 +115,10 @@ public final class Membership implements PeerLink.Sender {
     public void start(Consumer<Peer> whenLinked, Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
         onLinked = whenLinked;
         heartbeats.setBackground(load, catchingUp);
-        context.callbacks().control().accept(() -> states.start(catchingUp));
-        roundDueNanos = context.runtime().nanoTime();
+        services.control().execute(() -> states.start(catchingUp));
+        roundDueNanos = services.runtime().nanoTime();
         listeningNanos = roundDueNanos;
-        context.runtime()
-                .schedule(
-                        context.settings().cluster().readyTimeout().toNanos(),
-                        () -> context.callbacks().control().accept(this::decideAlone));
+        services.control().schedule(services.settings().cluster().readyTimeout().toNanos(), this::decideAlone);
         links.values().forEach(link -> link.setState(DetectorState.unknown(roundDueNanos)));
         sendHeartbeats();
     }
@@ -169,12 +159,12 @@ public final class Membership implements PeerLink.Sender {
             return;
         }
         heartbeats.round();
-        context.callbacks().control().accept(states::round);
+        services.control().execute(states::round);
         boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
-            context.callbacks().control().accept(gossip::round);
+            services.control().execute(gossip::round);
         }
-        long now = context.runtime().nanoTime();
+        long now = services.runtime().nanoTime();
         if (now - roundDueNanos > OVERSLEPT_NANOS) {
             listeningNanos = now;
             detector.overslept(links.values(), now);
@@ -195,17 +185,17 @@ public final class Membership implements PeerLink.Sender {
             }
         }
         roundDueNanos = now + ROUND_NANOS;
-        context.runtime().schedule(ROUND_NANOS, this::sendHeartbeats);
+        services.runtime().schedule(ROUND_NANOS, this::sendHeartbeats);
     }
 
     private void probe(PeerLink link) {
-        link.asked(context.runtime().nanoTime());
+        link.asked(services.runtime().nanoTime());
         long number = ++probes;
         link.send(new ProbeRequest(
                 number << Byte.SIZE | NO_LANE,
                 (int) (number % Integer.MAX_VALUE),
                 TimeUnit.NANOSECONDS.toMicros(
-                        context.settings().detector().suspectAfter().toNanos())));
+                        services.settings().detector().suspectAfter().toNanos())));
     }
 
     /**
@@ -214,7 +204,7 @@ public final class Membership implements PeerLink.Sender {
      * @return the present status of each
      */
     public List<MemberStatus> status() {
-        long now = context.runtime().nanoTime();
+        long now = services.runtime().nanoTime();
         return links.values().stream()
                 .filter(link -> !link.isRemoved())
                 .map(link -> link.status(now))
@@ -289,7 +279,7 @@ public final class Membership implements PeerLink.Sender {
      * @return the session
      */
     public long session() {
-        return context.self().session();
+        return session;
     }
 
     /**
@@ -346,7 +336,7 @@ public final class Membership implements PeerLink.Sender {
     private void tellIfBehind(PeerLink link, Handshake handshake) {
         if (!handshake.state().isLinked()
                 && handshake.clusterState() < states.number()
-                && handshake.cluster().equals(context.settings().cluster().name())) {
+                && handshake.cluster().equals(services.settings().cluster().name())) {
             states.tell(link);
         }
     }
@@ -367,7 +357,7 @@ public final class Membership implements PeerLink.Sender {
         link.answer(handshake, new HandshakeResponse(verdict, answer, handshake.session(), handshake.number()));
         if (verdict.accepted()) {
             if (handshake.session() == link.session()) {
-                link.heard(handshake, context.runtime().nanoTime());
+                link.heard(handshake, services.runtime().nanoTime());
             } else {
                 // It may be a late one of an earlier incarnation: the answer to our heartbeat will tell.
                 link.sendUnlinked(heartbeats.next(link, false));
@@ -383,7 +373,7 @@ public final class Membership implements PeerLink.Sender {
      */
     private void onHandshakeResponse(PeerLink link, HandshakeResponse response) {
         if (response.answered() != session() || !link.isInOrder(response.number())) {
-            LOG.debug("node {}: ignored an answer of {} to an outdated heartbeat", id(), link);
+            LOG.debug("node {}: ignored an answer of {} to an outdated heartbeat", services.id(), link);
             return;
         }
         link.replyPending(false);
@@ -409,7 +399,7 @@ public final class Membership implements PeerLink.Sender {
         }
         dataLoss.refused(link, theirs, verdict.accepted());
         if (theirs.fatal()) {
-            context.callbacks().onFatal().accept(theirs.reason());
+            services.stopReason().set(theirs.reason());
         }
     }
 
@@ -434,7 +424,7 @@ public final class Membership implements PeerLink.Sender {
     }
 
     private DataDirectoryRegistry.Judgement judge(PeerLink link, Handshake handshake) {
-        long now = context.runtime().nanoTime();
+        long now = services.runtime().nanoTime();
         return handshakePolicy.judge(link, handshake, now, () -> isDeaf(now));
     }
 
@@ -445,10 +435,9 @@ public final class Membership implements PeerLink.Sender {
 
     private void accept(PeerLink link, Handshake handshake) {
         boolean isNew = link.session() != handshake.session();
-        long now = context.runtime().nanoTime();
+        long now = services.runtime().nanoTime();
         link.linked(handshake, now);
-        context.self()
-                .incarnations()
+        services.incarnations()
                 .runs()
                 .heard(handshake.directory(), handshake.state().startedMillis());
         directoryHighWaterMarks.update(link.id(), handshake, now);
@@ -462,10 +451,10 @@ public final class Membership implements PeerLink.Sender {
         if (isNew) {
             onLinked.accept(link);
             heartbeats.tellIfAllAreLinked(links.values());
-            LOG.debug("node {}: linked to {}", id(), link.id());
+            LOG.debug("node {}: linked to {}", services.id(), link.id());
         }
         link.stored(true);
-        directories.write(batch, failure -> context.callbacks().control().accept(() -> stored(link, failure)));
+        directories.write(batch, failure -> services.control().execute(() -> stored(link, failure)));
     }
 
     /** Retries a failed write with the answer to the next heartbeat. */
@@ -475,7 +464,7 @@ public final class Membership implements PeerLink.Sender {
             directories.notRemembered();
             LOG.warn(
                     "node {}: could not store the data directory of {}, will try again: {}",
-                    id(),
+                    services.id(),
                     link,
                     failure.getMessage());
         }
@@ -483,22 +472,12 @@ public final class Membership implements PeerLink.Sender {
 
     private void refuse(PeerLink link, String reason) {
         if (link.refused(reason)) {
-            LOG.warn("node {}: no link to {}: {}", id(), link.id(), reason);
+            LOG.warn("node {}: no link to {}: {}", services.id(), link.id(), reason);
         }
     }
 
-    @Override
-    public String id() {
-        return context.settings().nodeId();
-    }
-
-    @Override
+    /** Returns the digest of the routing table, which every request carries. */
     public long placement() {
-        return all.routing().digest();
-    }
-
-    @Override
-    public Transport transport() {
-        return context.transport();
+        return all.placement();
     }
 }

@@ -6,7 +6,6 @@ import io.dynamo.api.NodeEvent.MemberChanged;
 import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.api.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
-import io.dynamo.core.replica.WriteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.dynamo.core.node;
 
 import io.dynamo.api.NodeEvent.RecordChanged;
 import io.dynamo.core.datadir.StoredClusterState;
-import io.dynamo.core.peer.PeerContext;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.ring.StoredKey;
@@ -25,7 +25,7 @@ final class FormerRecords {
     /** The most that one slice makes hints of. */
     private static final long HINTS_BYTES = 1 << 20;
 
-    private final PeerContext context;
+    private final LaneServices services;
     private final StorageEngine engine;
     private final LaneData data;
     private final OwnedPartitions owned;
@@ -36,19 +36,12 @@ final class FormerRecords {
     private boolean hasFailed;
     private long hintedBytes;
 
-    /**
-     * Starts with the first partition.
-     *
-     * @param context the services of the lane
-     * @param data the lane's data
-     * @param owned those of its partitions that this node owns for at least one store
-     * @param partitions the lane's partitions
-     */
-    FormerRecords(PeerContext context, LaneData data, OwnedPartitions owned, List<Integer> partitions) {
-        this.context = context;
-        this.engine = context.engine();
-        this.data = data;
-        this.owned = owned;
+    /** Starts with the first of a lane's partitions. */
+    FormerRecords(NodeLane lane, List<Integer> partitions) {
+        this.services = lane.services();
+        this.engine = services.engine();
+        this.data = lane.data();
+        this.owned = lane.owned();
         this.partitions = partitions;
     }
 
@@ -101,8 +94,8 @@ final class FormerRecords {
                 .handOver(
                         key,
                         RecordCodec.decode(key, record),
-                        context.owners().ids(key),
-                        context.runtime().wallMillis());
+                        services.owners().ids(key),
+                        services.runtime().wallMillis());
     }
 
     private Map.@Nullable Entry<byte[], byte[]> first(byte[] from, byte @Nullable [] to) {
@@ -126,11 +119,11 @@ final class FormerRecords {
     private void tellDeleted(byte[] from, byte[] to) {
         data.replica()
                 .batch()
-                .tellAfter(() -> context.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
+                .tellAfter(() -> services.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
     }
 
     private void tellDeleted(StoredKey key) {
-        context.events()
+        services.events()
                 .tellWatchers(
                         key.toString(),
                         (node, at) -> new RecordChanged(node, at, data.replica().show(key)));

@@ -3,9 +3,8 @@ package io.dynamo.core.node;
 import io.dynamo.core.antientropy.PartitionTrees;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.handoff.PendingHandoffs;
-import io.dynamo.core.replica.OwnedKeys;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 
@@ -19,19 +18,11 @@ import io.dynamo.core.tombstone.Tombstones;
  */
 public record LaneData(Replica replica, PendingHandoffs handoffs, PartitionTrees trees, Tombstones tombstones) {
 
-    /**
-     * Creates the data of a lane. {@link Replica#confineTo} has to follow.
-     *
-     * @param context the services that the replicas of all lanes share
-     * @param owned the keys of which this node is an owner; they may change, but only between two tasks of the lane
-     * @param hints the room for hints on this node
-     * @param policy how old a tombstone must be before it is removed
-     */
-    public static LaneData of(ReplicaContext context, OwnedKeys owned, HintQuota hints, PurgePolicy policy) {
-        Replica replica = context.replica(owned);
-        PendingHandoffs handoffs = new PendingHandoffs(replica, context, hints);
-        PartitionTrees trees = new PartitionTrees(context.engine(), replica::isStaged);
-        Tombstones tombstones = new Tombstones(replica, context, policy);
+    /** Adds to a lane's replica the parts that take part in its commits. */
+    public static LaneData of(NodeServices node, Replica replica, HintQuota hints, PurgePolicy policy) {
+        PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
+        PartitionTrees trees = new PartitionTrees(node.engine(), replica::isStaged);
+        Tombstones tombstones = new Tombstones(replica, node, policy);
         replica.join(tombstones, handoffs, tombstones, trees);
         return new LaneData(replica, handoffs, trees, tombstones);
     }

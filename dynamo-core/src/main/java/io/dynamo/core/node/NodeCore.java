@@ -10,47 +10,44 @@ import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
-import io.dynamo.core.coordinator.CoordinatorContext;
 import io.dynamo.core.coordinator.KeyPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.NodeIdentity;
-import io.dynamo.core.datadir.PurgeProgress;
-import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.events.EventLog;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.HintQuota;
-import io.dynamo.core.link.MembershipCallbacks;
-import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.Links;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.PendingRequests;
-import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.RecordEvents;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.StorePolicy;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
+import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
+import io.dynamo.spi.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the parts of a node, and dispatches client requests and frames of other nodes to the lanes. Never blocks.
@@ -59,21 +56,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeCore {
 
-    /** The start of the health reason of a node that stopped because of a defect. */
-    public static final String BROKEN = "a broken invariant";
-
-    private static final int LANES_MAX = 256;
-
-    private final NodeContext context;
-    private final StorePolicies policies;
-    private final NodeStats stats = new NodeStats();
-    private final EventSink events;
+    private final NodeServices services;
     private final OperationLimit limit;
-    private final IncarnationStore incarnations;
-    private final Lane control;
     private final FrameReceiver receiver;
-    private final HintQuota hints;
-    private final RecoveryState recovery;
     private final NodeLanes lanes;
     private final NodeHealth health;
     private final Membership membership;
@@ -81,130 +66,58 @@ public final class NodeCore {
     private final StopReason problem;
     private volatile boolean isClosed;
 
-    private NodeCore(NodeContext context, IncarnationStore incarnations, MembershipContext.Self self) {
-        this.context = context;
-        this.incarnations = incarnations;
-        NodeSettings settings = context.settings();
-        this.events = new EventSink(settings.nodeId(), runtime());
-        stats.subscribeTo(events);
-        new EventLog(runtime()).subscribeTo(events);
-        this.problem = new StopReason(settings.nodeId());
-        this.policies = new StorePolicies(settings, context.storage().defaultDurability());
-        this.limit = new OperationLimit(settings.limits().inFlightMax(), stats::shed);
-        this.control = new Lane(runtime(), () -> {}, this::broken);
-        this.recovery = new RecoveryState(runtime(), context.storage().engine());
-        this.membership = new Membership(new MembershipContext(
-                settings,
-                runtime(),
-                context.storage().engine(),
-                context.endpoint().transport(),
-                self,
-                new MembershipCallbacks(
-                        control::execute, problem::set, recovery, this::removeStaleData, () -> lanes(), events)));
-        this.filter = new RequestFilter(membership, stats);
-        this.receiver = new FrameReceiver(settings.nodeId(), membership::isOther, this::receive);
-        this.hints = new HintQuota(settings.limits().hints().bytesMax());
-        PeerContext shared = peerContext();
-        ReplicaContext replicas = new ReplicaContext(
-                        runtime(),
-                        context.storage().engine(),
-                        incarnations,
-                        new ReplicaContext.Limits(
-                                settings.limits().cacheBytesMax(),
-                                context.host().isVirtual(),
-                                settings.requests().clockSkewMax().toMillis()),
-                        stats.buffer())
-                .telling(new RecordEvents(events, actor -> membership.memberOf(Incarnation.tagOf(actor))));
-        int count = Math.min(
-                LANES_MAX, Math.min(context.host().lanes(), settings.cluster().partitions()));
-        NodeLanes.Background background = NodeLanes.Background.of(settings, shared, hints, policies);
+    /**
+     * What the machine decides, rather than the configuration.
+     *
+     * @param lanes the number of lanes, and so of keys that can be worked on at once
+     * @param isVirtual whether the node is simulated: one thread, and every run with a seed is the same
+     * @param defaultDurability the durability of stores that do not configure one
+     */
+    public record Host(int lanes, boolean isVirtual, Durability defaultDurability) {}
+
+    private NodeCore(NodeServices services, Transport transport, Host host) {
+        this.services = services;
+        this.problem = services.stopReason();
+        NodeStats stats = services.stats();
+        stats.subscribeTo(events());
+        new EventLog(runtime()).subscribeTo(events());
+        this.limit = new OperationLimit(settings().limits().inFlightMax(), stats::shed);
+        ClusterState state = StoredClusterState.read(services.engine(), settings());
+        Links links = new Links(transport, settings(), state);
         this.lanes = new NodeLanes(
-                replicas,
-                new CoordinatorContext(shared, limit, policies.requestLimits()),
-                background,
-                new NodeLanes.Extent(count, partitions()),
-                this::broken);
-        this.health = new NodeHealth(settings, membership, shared, lanes, hints);
+                services, host, links, limit, actor -> membership().memberOf(Incarnation.tagOf(actor)));
+        this.membership = new Membership(services, links, lanes, state);
+        this.filter = new RequestFilter(services, membership);
+        this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
+        this.health = new NodeHealth(services, membership, lanes);
     }
 
     /**
      * Checks that the data directory belongs to this node, stores a new incarnation, and begins to serve.
      *
-     * @param context the parts of the node
      * @return the node; fails with a {@link StorageException} if the data directory cannot be used
      */
-    public static CompletableFuture<NodeCore> start(NodeContext context) {
-        NodeRuntime runtime = context.host().runtime();
-        CompletableFuture<byte[]> claim = NodeIdentity.claim(context.storage().engine(), runtime, context.settings())
-                .thenCompose(directory -> SeedJoin.join(context, directory).thenApply(joined -> directory));
-        CompletableFuture<NodeCore> started = new CompletableFuture<>();
-        var unused = claim.whenComplete((directory, refused) -> {
-            if (refused != null) {
-                started.completeExceptionally(refused);
-            } else {
-                IncarnationStore incarnations =
-                        new IncarnationStore(runtime, context.storage().engine(), directory);
-                incarnations.start(failure -> begin(context, incarnations, directory, failure, started));
-            }
-        });
-        return started;
+    public static CompletableFuture<NodeCore> start(
+            NodeSettings settings, NodeRuntime runtime, StorageEngine engine, BoundTransport endpoint, Host host) {
+        return NodeIdentity.claim(engine, runtime, settings)
+                .thenCompose(directory -> SeedJoin.join(settings, runtime, engine, endpoint, directory)
+                        .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
+                .thenApply(incarnations -> {
+                    NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);
+                    NodeCore node = new NodeCore(services, endpoint.transport(), host);
+                    endpoint.deliverTo(node.receiver);
+                    node.begin();
+                    return node;
+                });
     }
 
-    private static void begin(
-            NodeContext context,
-            IncarnationStore incarnations,
-            byte[] directory,
-            @Nullable StorageException failure,
-            CompletableFuture<NodeCore> started) {
-        if (failure != null || incarnations.current() == null) {
-            started.completeExceptionally(
-                    failure != null ? failure : new StorageException("cannot store a new incarnation", null));
-            return;
-        }
-        try {
-            // Not derived from the incarnation, which every context token shows to clients: the session is known to
-            // members only. Never 0, which stands for "no handshake yet".
-            long session = context.host().runtime().random("session").nextLong() | 1L;
-            NodeCore node =
-                    new NodeCore(context, incarnations, new MembershipContext.Self(directory, session, incarnations));
-            context.endpoint().deliverTo(node.receiver);
-            node.lanes.findHints();
-            node.lanes.own(
-                    node.membership.state().ownedBy(context.settings().nodeId(), context.settings()::replicasMax));
-            node.recovery.onRecoveryNeeded(node.lanes::startRecovery);
-            node.membership.start(node.lanes::returned, node.lanes::backgroundReport, node.health::isCatchingUp);
-            node.lanes.startAntiEntropy();
-            new WriteIdExpiry(node.runtime(), context.settings().requests(), node.lanes, () -> node.isClosed).begin();
-            started.complete(node);
-        } catch (RuntimeException | Error e) {
-            started.completeExceptionally(e);
-        }
-    }
-
-    /** The lanes are made after the membership, which they use. */
-    private MembershipCallbacks.Lanes lanes() {
-        return lanes;
-    }
-
-    private PeerContext peerContext() {
-        NodeSettings settings = context.settings();
-        Peer self = membership.peer(settings.nodeId());
-        if (self == null) {
-            throw new IllegalStateException("node.id = " + settings.nodeId() + " is not among the members");
-        }
-        return new PeerContext(
-                runtime(),
-                context.storage().engine(),
-                recovery,
-                self,
-                membership::routing,
-                new ReplicaLookup(membership::routing),
-                stats,
-                events);
-    }
-
-    private void removeStaleData(List<PurgeProgress> elsewhere, Runnable done) {
-        StaleDataRemoval.begin(context, lanes, elsewhere, done);
+    private void begin() {
+        lanes.findHints();
+        lanes.own(services.ownedIn(membership.state()));
+        services.recovery().onRecoveryNeeded(lanes::startRecovery);
+        membership.start(lanes::returned, lanes::backgroundReport, health::isCatchingUp);
+        lanes.startAntiEntropy();
+        new WriteIdExpiry(runtime(), settings().requests(), lanes, () -> isClosed).begin();
     }
 
     /**
@@ -235,9 +148,9 @@ public final class NodeCore {
      */
     public CompletableFuture<CoordinatedRead> get(String store, byte[] key, ReadPlan plan) {
         StoredKey placed = place(store, key);
-        StorePolicy policy = policies.policy(store);
         CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
+        StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
             runOn(lane, result, () -> lane.coordinator().get(policy, placed, plan, result));
         }
@@ -255,9 +168,9 @@ public final class NodeCore {
      */
     public CompletableFuture<CoordinatedWrite> put(String store, byte[] key, WriteCommand command, WritePlan plan) {
         StoredKey placed = place(store, key);
-        StorePolicy policy = policies.policy(store);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
+        StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
             runOn(lane, result, () -> lane.coordinator().put(policy, placed, command, plan, result));
         }
@@ -284,9 +197,9 @@ public final class NodeCore {
      * @return the keys
      */
     public CompletableFuture<KeyPage> keys(String store, int partition, byte[] after, ReadPlan plan) {
-        StorePolicy policy = policies.policy(store);
         CompletableFuture<KeyPage> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(partition);
+        StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
             runOn(lane, result, () -> lane.coordinator().keys(policy, partition, after, plan, result));
         }
@@ -308,7 +221,7 @@ public final class NodeCore {
     private void receive(Envelope envelope) {
         Message message = envelope.message();
         if (Membership.isFor(message)) {
-            countDropped(control.offer(() -> membership.onMessage(envelope), queueMax()));
+            countDropped(services.control().offer(() -> membership.onMessage(envelope), queueMax()));
             return;
         }
         Peer from = membership.peer(envelope.from());
@@ -333,7 +246,7 @@ public final class NodeCore {
                 && (envelope.session() == membership.session() || response instanceof Rejection)) {
             NodeLane lane = lanes.all().get(number);
             // Responses have extra room in the queue: the operations that fill the lane may be waiting for them.
-            int answersMax = queueMax() + context.settings().limits().inFlightMax();
+            int answersMax = queueMax() + settings().limits().inFlightMax();
             countDropped(lane.lane().offer(() -> lane.requests().onResponse(from, response), answersMax));
         }
     }
@@ -366,12 +279,12 @@ public final class NodeCore {
 
     private void countDropped(boolean wasTaken) {
         if (!wasTaken) {
-            stats.dropped();
+            services.stats().dropped();
         }
     }
 
     private int queueMax() {
-        return context.settings().limits().laneQueueMax();
+        return settings().limits().laneQueueMax();
     }
 
     private StoredKey place(String store, byte[] key) {
@@ -385,7 +298,9 @@ public final class NodeCore {
 
     /** Returns whether the node can serve requests. */
     public Health health() {
-        String why = !problem.isEmpty() ? problem.get() : isClosed ? "closed" : incarnations.problem();
+        String why = !problem.isEmpty()
+                ? problem.get()
+                : isClosed ? "closed" : services.incarnations().problem();
         return health.now(why);
     }
 
@@ -395,7 +310,7 @@ public final class NodeCore {
     }
 
     public BackgroundWorkStatus status() {
-        return lanes.status(id(), stats.figures(), recovery);
+        return lanes.status();
     }
 
     /**
@@ -434,27 +349,27 @@ public final class NodeCore {
 
     /** Returns the id of this node, as configured. */
     public String id() {
-        return context.settings().nodeId();
+        return services.id();
     }
 
     /** Returns the number of partitions of the ring: Q (Dynamo §6.2). */
     public int partitions() {
-        return context.settings().cluster().partitions();
+        return services.partitions();
     }
 
     /** Returns what tells the events of this node. */
     public EventSink events() {
-        return events;
+        return services.events();
     }
 
     /** Returns the counters of this node since its start. */
     public NodeStats.Figures figures() {
-        return stats.figures();
+        return services.stats().figures();
     }
 
     /** Returns the present number of hints and missed writes, by target. */
     public HintQuota.Figures hints() {
-        return hints.figures();
+        return lanes.hints().figures();
     }
 
     /** Returns for each member the number of partitions in which tombstones cannot be purged before it answers. */
@@ -462,8 +377,12 @@ public final class NodeCore {
         return lanes.purgeBlocked();
     }
 
-    public NodeContext context() {
-        return context;
+    public NodeSettings settings() {
+        return services.settings();
+    }
+
+    public StorageEngine engine() {
+        return services.engine();
     }
 
     /** Returns the limit of concurrent operations, which admits each operation of the application. */
@@ -481,7 +400,7 @@ public final class NodeCore {
     }
 
     public NodeRuntime runtime() {
-        return context.host().runtime();
+        return services.runtime();
     }
 
     String problem() {

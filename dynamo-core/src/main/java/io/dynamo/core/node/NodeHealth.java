@@ -10,8 +10,9 @@ import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
+import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.NodeServices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,16 +22,16 @@ final class NodeHealth {
 
     private final NodeSettings settings;
     private final Membership membership;
-    private final PeerContext shared;
+    private final RecoveryState recovery;
     private final NodeLanes lanes;
     private final HintQuota hints;
 
-    NodeHealth(NodeSettings settings, Membership membership, PeerContext shared, NodeLanes lanes, HintQuota hints) {
-        this.settings = settings;
+    NodeHealth(NodeServices services, Membership membership, NodeLanes lanes) {
+        this.settings = services.settings();
         this.membership = membership;
-        this.shared = shared;
+        this.recovery = services.recovery();
         this.lanes = lanes;
-        this.hints = hints;
+        this.hints = lanes.hints();
     }
 
     ClusterView view() {
@@ -56,7 +57,7 @@ final class NodeHealth {
     }
 
     private Optional<RecoveryProgress> recoveryProgress() {
-        int missing = shared.recovery().count(settings.cluster().partitions());
+        int missing = recovery.count(settings.cluster().partitions());
         return missing == 0
                 ? Optional.empty()
                 : Optional.of(
@@ -64,7 +65,7 @@ final class NodeHealth {
     }
 
     private boolean isUndecided() {
-        return shared.recovery().state() == RecoveryState.State.UNKNOWN;
+        return recovery.state() == RecoveryState.State.UNKNOWN;
     }
 
     /**
@@ -99,7 +100,7 @@ final class NodeHealth {
             }
         }
         recoveryProgress()
-                .ifPresent(progress -> reasons.add((shared.recovery().isAfterLoss() ? "rejects reads of " : "copies ")
+                .ifPresent(progress -> reasons.add((recovery.isAfterLoss() ? "rejects reads of " : "copies ")
                         + progress.partitions() + " partitions until it has recovered their data; waits for "
                         + progress.waitingFor()));
         if (reasons.isEmpty()) {
@@ -132,6 +133,7 @@ final class NodeHealth {
     private boolean canReachQuorums() {
         NodeSettings.RequestDefaults defaults = settings.storeDefaults().defaults();
         StoreQuorum quorum = membership.routing().quorum("");
+        ReplicaLookup lookup = new ReplicaLookup(membership::routing);
         int r = quorum.r();
         int w = quorum.w();
         int neededOwners = Math.max(defaults.pr().orElse(0), defaults.pw().orElse(0));
@@ -143,7 +145,7 @@ final class NodeHealth {
                 linked += list[rank].isLinked() ? 1 : 0;
                 owners += list[rank].isLinked() && rank < quorum.n() ? 1 : 0;
             }
-            int readable = linked - (shared.isRecovering("", partition) ? 1 : 0);
+            int readable = linked - (lookup.isRecovering(recovery, "", partition) ? 1 : 0);
             // A cluster with fewer members than R or W needs all of them.
             int most = list.length;
             if (readable < Math.min(r, most) || linked < Math.min(w, most) || owners < Math.min(neededOwners, most)) {

@@ -4,6 +4,7 @@ import io.dynamo.core.antientropy.AntiEntropy;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.peer.LaneRouting;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RoutingTable;
@@ -16,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups a lane and the services whose state is confined to it. They serve the partitions of the lane.
  *
- * @param lane runs their tasks one at a time
  * @param routing the routing table of the lane
  * @param data what this node stores of their keys
- * @param requests wait for responses of other nodes
  * @param coordinator coordinates client requests
  * @param handoff delivers hints and missed writes
  * @param handler serves requests of other nodes
@@ -28,16 +27,23 @@ import org.jspecify.annotations.Nullable;
  * @param owned tells anti-entropy and purging which partitions this node owns
  */
 record NodeLane(
-        Lane lane,
+        LaneServices services,
         LaneRouting routing,
         LaneData data,
-        PendingRequests requests,
         Coordinator coordinator,
         Handoff handoff,
         ReplicaRequestHandler handler,
         AntiEntropy antiEntropy,
         PurgeLane purge,
         OwnedPartitions owned) {
+
+    Lane lane() {
+        return services.lane();
+    }
+
+    PendingRequests requests() {
+        return services.requests();
+    }
 
     /**
      * Uses another routing table from now on.

@@ -6,28 +6,30 @@ import io.dynamo.api.BackgroundWorkStatus.Work;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;
+import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.antientropy.AntiEntropy;
-import io.dynamo.core.antientropy.AntiEntropyContext;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.Coordinator;
-import io.dynamo.core.coordinator.CoordinatorContext;
-import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.handoff.HintQuota;
-import io.dynamo.core.link.MembershipCallbacks;
+import io.dynamo.core.link.Lanes;
+import io.dynamo.core.link.Links;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.LaneRouting;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.HintsFullException;
+import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
-import io.dynamo.core.tombstone.PurgeContext;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
+import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.spi.KeySpace;
@@ -48,8 +50,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,122 +59,82 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates the lanes of a node, and starts background work on each of them. Thread: any. */
-final class NodeLanes implements MembershipCallbacks.Lanes {
+final class NodeLanes implements Lanes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLanes.class);
+    private static final int LANES_MAX = 256;
     private static final int DROPPED_AT_ONCE = 256;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final PeerContext shared;
-    private final CoordinatorContext coordinators;
+    private final NodeServices node;
+    private final Links links;
+    private final StorePolicies policies;
+    private final HintQuota hints;
+    private final BackgroundThrottle throttle;
+    private final BackgroundRateLimiter handoffLimiter;
+    private final BackgroundRateLimiter repairLimiter;
+    private final AtomicInteger exchanges = new AtomicInteger();
+    private final ProgressEvents progressEvents;
     private final List<NodeLane> lanes = new ArrayList<>();
-    private final Background background;
     // When members returned for which hints or missed writes were waiting, if they have not got all of these yet.
     private final Map<String, Long> returned = new ConcurrentSkipListMap<>();
     private final boolean hasHints;
-    private final int partitions;
-    private final ProgressEvents progressEvents;
 
-    /**
-     * Holds the number of lanes and partitions.
-     *
-     * @param lanes the number of lanes
-     * @param partitions the number of partitions: Q
-     */
-    record Extent(int lanes, int partitions) {}
-
-    /**
-     * Groups the services that background work on all lanes shares.
-     *
-     * @param hints the room for hints, and their number
-     * @param hintsAgeMaxMillis the age after which a hint is given to the other owners
-     * @param throttle slows background work down while requests are slow
-     * @param limiter limits the rate of hinted handoff
-     * @param policies the policy of each store
-     * @param antiEntropy the services for anti-entropy
-     * @param purge the services for tombstone removal
-     */
-    record Background(
-            HintQuota hints,
-            long hintsAgeMaxMillis,
-            BackgroundThrottle throttle,
-            BackgroundRateLimiter limiter,
-            StorePolicies policies,
-            AntiEntropyContext antiEntropy,
-            PurgeContext purge) {
-
-        static Background of(NodeSettings settings, PeerContext shared, HintQuota hints, StorePolicies policies) {
-            NodeRuntime runtime = shared.runtime();
-            NodeSettings.Limits limits = settings.limits();
-            BackgroundMemory memory = new BackgroundMemory(limits.backgroundBytesMax());
-            BackgroundThrottle throttle = new BackgroundThrottle(
-                    runtime, shared.stats(), limits.backgroundLatencyMax().toNanos(), shared.routing());
-            return new Background(
-                    hints,
-                    limits.hints().ageMax().map(Duration::toMillis).orElse(Long.MAX_VALUE),
-                    throttle,
-                    new BackgroundRateLimiter(runtime, limits.hints().bytesPerSecond(), throttle, memory),
-                    policies,
-                    policies.antiEntropy(
-                            shared,
-                            new BackgroundRateLimiter(
-                                    runtime, settings.antiEntropy().bytesPerSecond(), throttle, memory)),
-                    policies.purge(shared));
-        }
-    }
-
+    /** Creates the lanes. {@code members} returns the node to which an actor belongs. */
     NodeLanes(
-            ReplicaContext replicas,
-            CoordinatorContext coordinators,
-            Background background,
-            Extent extent,
-            Consumer<Throwable> broken) {
-        this.coordinators = coordinators;
-        this.shared = coordinators.shared();
-        this.progressEvents = new ProgressEvents(shared.events());
-        this.background = background;
-        for (int number = 0; number < extent.lanes(); number++) {
-            lanes.add(lane(replicas, number, broken));
+            NodeServices node, NodeCore.Host host, Links links, OperationLimit limit, Function<Actor, String> members) {
+        NodeRuntime runtime = node.runtime();
+        NodeSettings.Limits limits = node.settings().limits();
+        BackgroundMemory memory = new BackgroundMemory(limits.backgroundBytesMax());
+        this.node = node;
+        this.links = links;
+        this.policies = new StorePolicies(node.settings(), host.defaultDurability());
+        this.hints = new HintQuota(limits.hints().bytesMax());
+        this.throttle = new BackgroundThrottle(
+                runtime, node.stats(), limits.backgroundLatencyMax().toNanos(), links::routing);
+        this.handoffLimiter = new BackgroundRateLimiter(runtime, limits.hints().bytesPerSecond(), throttle, memory);
+        this.repairLimiter =
+                new BackgroundRateLimiter(runtime, node.settings().antiEntropy().bytesPerSecond(), throttle, memory);
+        this.progressEvents = new ProgressEvents(node.events());
+        Supplier<RecordCache> caches = RecordCache.forLanes(node.engine(), limits.cacheBytesMax(), host.isVirtual());
+        int count = Math.min(LANES_MAX, Math.min(host.lanes(), node.partitions()));
+        for (int number = 0; number < count; number++) {
+            lanes.add(lane(number, limit, caches.get(), members));
         }
         partitionsIn(KeySpace.WRITE_IDS)
                 .forEach(partition -> of(partition).data().replica().mayRememberIn(partition));
         List<Integer> withHints = partitionsIn(KeySpace.HINTS);
         withHints.forEach(partition -> of(partition).data().handoffs().mayBeIn(partition));
         this.hasHints = !withHints.isEmpty();
-        this.partitions = extent.partitions();
     }
 
-    private NodeLane lane(ReplicaContext replicas, int number, Consumer<Throwable> broken) {
-        LaneRouting routing = new LaneRouting(shared.routing().get());
-        PeerContext here = shared.in(routing);
-        StorePolicies policies = background.policies();
-        LaneData data = LaneData.of(replicas, here.owners(), background.hints(), policies.purgePolicy());
-        Replica replica = data.replica();
-        Lane lane = new Lane(shared.runtime(), replica::commitStaged, broken);
+    private NodeLane lane(int number, OperationLimit limit, RecordCache cache, Function<Actor, String> members) {
+        LaneRouting routing = new LaneRouting(links.routing());
+        ReplicaLookup owners = new ReplicaLookup(routing);
+        Replica replica = new Replica(node, owners, cache, members);
+        LaneData data = LaneData.of(node, replica, hints, policies.purgePolicy());
+        Lane lane = new Lane(node.runtime(), replica::commitStaged, node.stopReason()::broken);
         replica.confineTo(lane);
-        RandomGenerator random = shared.runtime().random("coordinator-" + number);
-        PendingRequests requests = new PendingRequests(shared.runtime(), lane, number, random);
-        Coordinator coordinator = new Coordinator(coordinators.in(here), requests, replica, data.handoffs(), random);
-        Handoff handoff = new Handoff(
-                here,
-                requests,
-                data.handoffs(),
-                background.limiter(),
-                policies::policy,
-                background.hintsAgeMaxMillis());
-        AntiEntropy antiEntropy =
-                new AntiEntropy(background.antiEntropy().in(here), requests, replica, data.trees(), data.tombstones());
+        RandomGenerator random = node.runtime().random("coordinator-" + number);
+        PendingRequests requests = new PendingRequests(node.runtime(), lane, number, random);
+        LaneServices services = new LaneServices(node, links.self(), owners, replica, requests, policies::policy);
+        Coordinator coordinator = new Coordinator(services, limit, data.handoffs(), random);
+        Handoff handoff = new Handoff(services, data.handoffs(), handoffLimiter);
+        AntiEntropy antiEntropy = new AntiEntropy(services, data.trees(), data.tombstones(), repairLimiter, exchanges);
         PurgeLane purge = new PurgeLane(
-                background.purge().in(here),
-                requests,
+                services,
                 data.tombstones(),
                 List.of(
                         requests::mayHold,
                         (key, beforeNanos) -> handoff.mayHold(key),
                         (key, beforeNanos) -> antiEntropy.isComparing(key.partition(), beforeNanos)));
-        ReplicaRequestHandler handler = new ReplicaRequestHandler(data, coordinator, here, policies);
+        ReplicaRequestHandler handler = new ReplicaRequestHandler(services, data.handoffs(), coordinator);
         OwnedPartitions owned = new OwnedPartitions(antiEntropy, purge);
-        return new NodeLane(lane, routing, data, requests, coordinator, handoff, handler, antiEntropy, purge, owned);
+        return new NodeLane(services, routing, data, coordinator, handoff, handler, antiEntropy, purge, owned);
+    }
+
+    HintQuota hints() {
+        return hints;
     }
 
     /** Returns the partitions that have entries in a key space, without reading all of these. */
@@ -180,7 +142,7 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
         List<Integer> found = new ArrayList<>();
         byte[] from = new byte[0];
         while (from != null) {
-            try (StorageEngine.Scan scan = shared.engine().scan(space, from, null)) {
+            try (StorageEngine.Scan scan = node.engine().scan(space, from, null)) {
                 if (!scan.hasNext()) {
                     break;
                 }
@@ -217,14 +179,13 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
 
     /** Asks the owners of some partitions for their sizes. One lane does that, so that the others only serve. */
     CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
-        return SizeSurvey.of(shared, lanes.get(0), partitions);
+        return SizeSurvey.of(lanes.get(0).services(), partitions);
     }
 
     /** Returns what heartbeats tell other members about this node's background work. */
     Handshake.Background backgroundReport() {
-        Handshake.Background told = background.throttle().told();
-        progressEvents.look(
-                background.throttle().figures().share(), shared.recovery().count(partitions));
+        Handshake.Background told = throttle.told();
+        progressEvents.look(throttle.figures().share(), node.recovery().count(node.partitions()));
         return told;
     }
 
@@ -238,11 +199,11 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
     private void findHints(NodeLane lane) {
         try {
             if (lane.data().handoffs().countMore()) {
-                shared.runtime().execute(() -> lane.lane().execute(() -> findHints(lane)));
+                lane.lane().executeLater(() -> findHints(lane));
             }
         } catch (StorageException e) {
             LOG.warn("cannot read the stored hints, retrying in 1 s: {}", e.getMessage());
-            shared.runtime().schedule(RETRY_NANOS, () -> lane.lane().execute(() -> findHints(lane)));
+            lane.lane().schedule(RETRY_NANOS, () -> findHints(lane));
         }
     }
 
@@ -297,8 +258,8 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
     }
 
     private void drop(NodeLane lane, Runnable done) {
-        PeerContext here = shared.in(lane.routing());
-        drop(lane, new FormerRecords(here, lane.data(), lane.owned(), partitionsOf(lane)), done);
+
+        drop(lane, new FormerRecords(lane, partitionsOf(lane)), done);
     }
 
     private void drop(NodeLane lane, FormerRecords records, Runnable done) {
@@ -307,28 +268,29 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
             // Engines refuse writes while many others wait.
             lane.data().replica().whenCommitted(() -> {
                 if (hasMore) {
-                    later(lane, 0, () -> drop(lane, records, done));
+                    lane.lane().schedule(0, () -> drop(lane, records, done));
                 } else if (records.hasFailed()) {
-                    later(lane, RETRY_NANOS, () -> drop(lane, done));
+                    lane.lane().schedule(RETRY_NANOS, () -> drop(lane, done));
                 } else {
                     done.run();
                 }
             });
         } catch (StorageException | HintsFullException e) {
             LOG.warn("cannot delete the records of former partitions, retrying in 1 s: {}", e.getMessage());
-            later(lane, RETRY_NANOS, () -> drop(lane, records, done));
+            lane.lane().schedule(RETRY_NANOS, () -> drop(lane, records, done));
         }
     }
 
-    private void later(NodeLane lane, long nanos, Runnable task) {
-        shared.runtime().schedule(nanos, () -> lane.lane().execute(task));
-    }
-
     private List<Integer> partitionsOf(NodeLane lane) {
-        return IntStream.range(0, partitions)
+        return IntStream.range(0, node.partitions())
                 .filter(partition -> of(partition) == lane)
                 .boxed()
                 .toList();
+    }
+
+    @Override
+    public void removeStaleData(List<PurgeProgress> elsewhere, Runnable done) {
+        StaleDataRemoval.begin(node.engine(), this, elsewhere, done);
     }
 
     /** Starts recovery after data loss: copies missing data of all incomplete partitions from their other owners. */
@@ -344,25 +306,23 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
     }
 
     /** Returns the progress of background work. */
-    BackgroundWorkStatus status(String node, NodeStats.Figures done, RecoveryState recovery) {
-        HintQuota.Figures waiting = background.hints().figures();
-        BackgroundThrottle.Figures throttle = background.throttle().figures();
-        int incomplete = recovery.count(partitions);
+    BackgroundWorkStatus status() {
+        NodeStats.Figures done = node.stats().figures();
+        HintQuota.Figures waiting = hints.figures();
+        BackgroundThrottle.Figures pace = throttle.figures();
+        int incomplete = node.recovery().count(node.partitions());
         return new BackgroundWorkStatus(
-                node,
-                throttle.share(),
-                duration(throttle.p99Nanos()),
-                duration(throttle.baselineNanos()),
+                node.id(),
+                pace.share(),
+                duration(pace.p99Nanos()),
+                duration(pace.baselineNanos()),
                 List.of(
                         new Work(
                                 Kind.HANDOFF,
                                 done.handedOver(),
                                 waiting.count() + waiting.missedWrites().count()),
-                        new Work(
-                                Kind.COMPARISON,
-                                done.exchanges().count(),
-                                background.antiEntropy().running().get()),
-                        new Work(Kind.RECOVERY, partitions - incomplete, incomplete)));
+                        new Work(Kind.COMPARISON, done.exchanges().count(), exchanges.get()),
+                        new Work(Kind.RECOVERY, node.partitions() - incomplete, incomplete)));
     }
 
     private static Optional<Duration> duration(long nanos) {
@@ -379,8 +339,8 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
 
     /** Starts to deliver the hints and missed writes of a member that answers again. */
     void returned(Peer member) {
-        long now = shared.runtime().wallMillis();
-        if (background.hints().isAnyFor(member.id(), now)) {
+        long now = node.runtime().wallMillis();
+        if (hints.isAnyFor(member.id(), now)) {
             returned.put(member.id(), now);
             lanes.forEach(lane -> lane.lane().execute(() -> lane.handoff().returned(member)));
         }
@@ -391,14 +351,13 @@ final class NodeLanes implements MembershipCallbacks.Lanes {
      * misses do not count: under load there is always one.
      */
     boolean isCatchingUp() {
-        returned.entrySet()
-                .removeIf(one -> !isMember(one.getKey()) || !background.hints().isAnyFor(one.getKey(), one.getValue()));
-        return !returned.isEmpty() || shared.recovery().count(partitions) > 0;
+        returned.entrySet().removeIf(one -> !isMember(one.getKey()) || !hints.isAnyFor(one.getKey(), one.getValue()));
+        return !returned.isEmpty() || node.recovery().count(node.partitions()) > 0;
     }
 
     /** Returns whether a node was not removed meanwhile: then nobody can hand anything off to it. */
     private boolean isMember(String id) {
-        return Stream.of(shared.routing().get().members())
+        return Stream.of(links.routing().members())
                 .anyMatch(member -> member.id().equals(id));
     }
 

@@ -11,8 +11,8 @@ import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.handoff.PendingHandoffs;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordEvents;
@@ -58,8 +58,7 @@ final class ReplicaRequestHandler {
     private final PendingHandoffs handoffs;
     private final Coordinator coordinator;
     private final ReplicaLookup owners;
-    private final PeerContext shared;
-    private final StorePolicies policies;
+    private final LaneServices services;
     // Forwarded writes that are pending or were refused. The network may deliver a request twice. If the first copy was
     // answered "not applied", the second must not apply it.
     private final Map<Forwarded, Optional<CoordinatePutResponse>> forwarded = new Latest<>();
@@ -77,13 +76,12 @@ final class ReplicaRequestHandler {
         }
     }
 
-    ReplicaRequestHandler(LaneData data, Coordinator coordinator, PeerContext shared, StorePolicies policies) {
-        this.replica = data.replica();
-        this.handoffs = data.handoffs();
+    ReplicaRequestHandler(LaneServices services, PendingHandoffs handoffs, Coordinator coordinator) {
+        this.replica = services.replica();
+        this.handoffs = handoffs;
         this.coordinator = coordinator;
-        this.owners = shared.owners();
-        this.shared = shared;
-        this.policies = policies;
+        this.owners = services.owners();
+        this.services = services;
     }
 
     /** Serves a request; returns false if it is of another kind. */
@@ -91,15 +89,15 @@ final class ReplicaRequestHandler {
         if (request instanceof ListKeysRequest list) {
             listKeys(from, list);
         } else if (request instanceof ProbeRequest probe) {
-            ProbeRequestHandler.answer(shared.engine(), from, probe);
+            ProbeRequestHandler.answer(services.engine(), from, probe);
         } else if (request instanceof SizeRequest size) {
-            SizeRequestHandler.answer(shared, from, size);
+            SizeRequestHandler.answer(services, from, size);
         } else if (key != null && request instanceof GetReplicaRequest get) {
             get(from, key, get);
         } else if (key != null && request instanceof PutReplicaRequest put) {
-            put(from, key, policies.policy(put.store()), put);
+            put(from, key, services.policy(put.store()), put);
         } else if (key != null && request instanceof CoordinatePutRequest put) {
-            coordinate(from, key, policies.policy(put.store()), put);
+            coordinate(from, key, services.policy(put.store()), put);
         } else {
             return false;
         }
@@ -108,7 +106,7 @@ final class ReplicaRequestHandler {
 
     /** Rejects a read of a partition whose data may be lost, so that "not found" is not returned for a lost value. */
     private boolean rejectsRead(Peer from, long request, String store, int partition) {
-        boolean isRecovering = shared.isRecovering(store, partition);
+        boolean isRecovering = services.isRecovering(store, partition);
         if (isRecovering) {
             from.send(new Rejection(request, Rejection.Reason.RECOVERING, "of partition " + partition));
         }
@@ -143,7 +141,7 @@ final class ReplicaRequestHandler {
             reject(from, request, Rejection.Reason.HINTS_FULL, "this node joins or leaves the cluster");
             return;
         }
-        boolean couldDrop = shared.recovery().mayDrop(key.partition());
+        boolean couldDrop = services.recovery().mayDrop(key.partition());
         Runnable served = served(from, key, request.request());
         try {
             boolean isNews = replica.merge(key, request.set(), request.forgotten(), policy, role, failure -> {
@@ -152,7 +150,7 @@ final class ReplicaRequestHandler {
                 }
                 if (failure == null) {
                     served.run();
-                    boolean mayDrop = couldDrop || shared.recovery().mayDrop(key.partition());
+                    boolean mayDrop = couldDrop || services.recovery().mayDrop(key.partition());
                     from.send(new PutReplicaResponse(request.request(), mayDrop));
                 } else {
                     reject(from, request.request(), failure);
@@ -160,7 +158,7 @@ final class ReplicaRequestHandler {
             });
             if (isNews && owners.owns(key)) {
                 List<String> others = new ArrayList<>(owners.ids(key));
-                others.remove(shared.self().id());
+                others.remove(services.self().id());
                 handoffs.missed(key, others);
             }
         } catch (HintsFullException e) {
@@ -170,11 +168,11 @@ final class ReplicaRequestHandler {
 
     /** A request has arrived. Returns what tells those who watch its key that it is answered. */
     private Runnable served(Peer from, StoredKey key, long request) {
-        if (!shared.events().isWatching()) {
+        if (!services.events().isWatching()) {
             return () -> {};
         }
-        long arrivedNanos = shared.runtime().nanoTime();
-        return () -> shared.events()
+        long arrivedNanos = services.runtime().nanoTime();
+        return () -> services.events()
                 .tellWatchers(
                         key.toString(),
                         (node, at) -> new RequestServed(
@@ -184,7 +182,7 @@ final class ReplicaRequestHandler {
                                 RecordEvents.text(key),
                                 from.id(),
                                 request,
-                                Duration.ofNanos(shared.runtime().nanoTime() - arrivedNanos)));
+                                Duration.ofNanos(services.runtime().nanoTime() - arrivedNanos)));
     }
 
     /**

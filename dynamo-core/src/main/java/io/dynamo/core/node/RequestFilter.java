@@ -3,6 +3,7 @@ package io.dynamo.core.node;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
@@ -16,12 +17,14 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
  */
 final class RequestFilter {
 
+    private final String node;
     private final Membership membership;
     private final NodeStats stats;
 
-    RequestFilter(Membership membership, NodeStats stats) {
+    RequestFilter(NodeServices services, Membership membership) {
+        this.node = services.id();
         this.membership = membership;
-        this.stats = stats;
+        this.stats = services.stats();
     }
 
     boolean admits(Peer from, Envelope envelope, Message.Request request) {
@@ -46,7 +49,7 @@ final class RequestFilter {
     }
 
     private void reject(Peer from, Message.Request request, Rejection.Reason reason) {
-        membership.reject(from, new Rejection(request.request(), reason, membership.id()));
+        membership.reject(from, new Rejection(request.request(), reason, node));
     }
 
     /**

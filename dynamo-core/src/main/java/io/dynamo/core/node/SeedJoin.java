@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.util.concurrent.CompletableFuture;
@@ -15,19 +16,17 @@ final class SeedJoin {
     private SeedJoin() {}
 
     /** Lets the node join the cluster of its seeds, unless it has done so before. */
-    static CompletableFuture<Void> join(NodeContext context, byte[] directory) {
-        StorageEngine engine = context.storage().engine();
-        NodeSettings settings = context.settings();
+    static CompletableFuture<Void> join(
+            NodeSettings settings,
+            NodeRuntime runtime,
+            StorageEngine engine,
+            BoundTransport endpoint,
+            byte[] directory) {
         if (settings.cluster().seeds().isEmpty() || StoredClusterState.isThere(engine)) {
             return CompletableFuture.completedFuture(null);
         }
-        Joining joining = new Joining(
-                context.host().runtime(),
-                settings,
-                context.endpoint().transport(),
-                context.endpoint().address(),
-                directory);
-        context.endpoint().deliverTo(joining);
+        Joining joining = new Joining(runtime, settings, endpoint.transport(), endpoint.address(), directory);
+        endpoint.deliverTo(joining);
         return joining.start().thenCompose(state -> {
             CompletableFuture<Void> stored = new CompletableFuture<>();
             // Both in one batch: the node must never pass for an owner that has its data.

@@ -1,7 +1,7 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -30,17 +30,17 @@ final class SizeRequestHandler {
 
     private SizeRequestHandler() {}
 
-    static void answer(PeerContext shared, Peer from, SizeRequest request) {
-        from.send(response(shared, request.request(), request.partition()));
+    static void answer(LaneServices services, Peer from, SizeRequest request) {
+        from.send(response(services, request.request(), request.partition()));
     }
 
     /** Returns the sizes; a rejection if this node does not know them. */
-    static Message.Response response(PeerContext shared, long request, int partition) {
-        if (shared.recovery().isAfterLoss() && shared.recovery().isIncomplete(partition)) {
+    static Message.Response response(LaneServices services, long request, int partition) {
+        if (services.recovery().isAfterLoss() && services.recovery().isIncomplete(partition)) {
             return new Rejection(request, Rejection.Reason.RECOVERING, "of partition " + partition);
         }
         try {
-            return new SizeResponse(request, sizes(shared.engine(), partition));
+            return new SizeResponse(request, sizes(services.engine(), partition));
         } catch (StorageException e) {
             return new Rejection(request, Rejection.Reason.STORAGE_FAILED, String.valueOf(e));
         }

@@ -1,7 +1,7 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.PeerRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
@@ -23,8 +23,7 @@ final class SizeSurvey {
 
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final PeerContext shared;
-    private final NodeLane lane;
+    private final LaneServices services;
     private final Deque<Integer> partitions;
     private final long endNanos;
     private final Map<Integer, SizeResponse> sizes = new TreeMap<>();
@@ -32,34 +31,32 @@ final class SizeSurvey {
     private final List<Peer> failed = new ArrayList<>();
     private final CompletableFuture<Map<Integer, SizeResponse>> result = new CompletableFuture<>();
 
-    private SizeSurvey(PeerContext shared, NodeLane lane, Collection<Integer> partitions) {
-        this.shared = shared;
-        this.lane = lane;
+    private SizeSurvey(LaneServices services, Collection<Integer> partitions) {
+        this.services = services;
         this.partitions = new ArrayDeque<>(partitions);
-        this.endNanos = shared.runtime().nanoTime() + LIMIT_NANOS;
+        this.endNanos = services.runtime().nanoTime() + LIMIT_NANOS;
     }
 
     /** Returns the sizes by partition, without those for which no owner has answered in time. Thread: any. */
-    static CompletableFuture<Map<Integer, SizeResponse>> of(
-            PeerContext shared, NodeLane lane, Collection<Integer> partitions) {
-        SizeSurvey survey = new SizeSurvey(shared, lane, partitions);
+    static CompletableFuture<Map<Integer, SizeResponse>> of(LaneServices services, Collection<Integer> partitions) {
+        SizeSurvey survey = new SizeSurvey(services, partitions);
         survey.askNextLater();
         return survey.result;
     }
 
     private void askNextLater() {
-        shared.runtime().execute(() -> lane.lane().execute(this::askNext));
+        services.lane().executeLater(this::askNext);
     }
 
     private void askNext() {
-        if (partitions.isEmpty() || shared.runtime().nanoTime() - endNanos > 0) {
+        if (partitions.isEmpty() || services.runtime().nanoTime() - endNanos > 0) {
             result.complete(sizes);
             return;
         }
         int partition = partitions.element();
         // Only these have all stores, whatever their N.
-        Peer owner = Arrays.stream(lane.routing().get().preferenceList(partition))
-                .limit(lane.routing().get().replicasMin())
+        Peer owner = Arrays.stream(services.routing().preferenceList(partition))
+                .limit(services.routing().replicasMin())
                 .filter(peer -> (peer.isSelf() || peer.isLinked()) && !failed.contains(peer))
                 .findFirst()
                 .orElse(null);
@@ -67,10 +64,10 @@ final class SizeSurvey {
             partitions.remove();
             askNextLater();
         } else if (owner.isSelf()) {
-            answered(owner, SizeRequestHandler.response(shared, 0, partition));
+            answered(owner, SizeRequestHandler.response(services, 0, partition));
         } else {
             PeerRequest.ask(
-                    lane.requests(),
+                    services.requests(),
                     owner,
                     (id, micros) -> new SizeRequest(id, partition, micros),
                     response -> answered(owner, response));

@@ -2,7 +2,6 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.tombstone.StaleDataScan;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.util.List;
@@ -20,22 +19,18 @@ final class StaleDataRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(StaleDataRemoval.class);
     private static final int SLICE = 256;
 
-    private final NodeRuntime runtime;
     private final Runnable done;
     private final AtomicInteger open;
     private final AtomicInteger dropped = new AtomicInteger();
 
-    private StaleDataRemoval(NodeRuntime runtime, int partitions, Runnable done) {
-        this.runtime = runtime;
+    private StaleDataRemoval(int partitions, Runnable done) {
         this.done = done;
         this.open = new AtomicInteger(partitions);
     }
 
     /** Starts the removal. If it fails for a partition, the next handshake starts it again. */
-    static void begin(NodeContext context, NodeLanes lanes, List<PurgeProgress> elsewhere, Runnable done) {
-        NodeRuntime runtime = context.host().runtime();
-        StorageEngine engine = context.storage().engine();
-        StaleDataRemoval all = new StaleDataRemoval(runtime, elsewhere.size(), done);
+    static void begin(StorageEngine engine, NodeLanes lanes, List<PurgeProgress> elsewhere, Runnable done) {
+        StaleDataRemoval all = new StaleDataRemoval(elsewhere.size(), done);
         for (PurgeProgress one : elsewhere) {
             NodeLane lane = lanes.of(one.partition());
             LaneData data = lane.data();
@@ -47,7 +42,7 @@ final class StaleDataRemoval {
     private void next(NodeLane lane, StaleDataScan staleDataScan) {
         try {
             if (staleDataScan.slice(SLICE, failure -> onScanned(staleDataScan, failure))) {
-                runtime.execute(() -> lane.lane().execute(() -> next(lane, staleDataScan)));
+                lane.lane().executeLater(() -> next(lane, staleDataScan));
             }
         } catch (StorageException e) {
             onScanned(staleDataScan, e);

@@ -1,28 +1,19 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.admission.BackgroundRateLimiter;
-import io.dynamo.core.antientropy.AntiEntropyContext;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
-import io.dynamo.core.coordinator.CoordinatorContext;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.StorePolicy;
-import io.dynamo.core.tombstone.PurgeContext;
+import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Derives the policy of each store, and the limits of requests and background work, from the configuration. Thread:
- * any.
- */
+/** Derives the policy of each store, and that of purging, from the configuration. Thread: any. */
 final class StorePolicies {
 
     private final NodeSettings settings;
@@ -33,49 +24,6 @@ final class StorePolicies {
         this.settings = settings;
         this.defaultDurability = defaultDurability;
         settings.stores().forEach((name, store) -> configured.put(name, policy(name, store)));
-    }
-
-    /** Returns the limits of client requests. */
-    CoordinatorContext.Limits requestLimits() {
-        NodeSettings.Requests requests = settings.requests();
-        return new CoordinatorContext.Limits(
-                requests.idTtl().toMillis(),
-                requests.hedgeMin().toNanos(),
-                requests.hedgeMax().toNanos(),
-                requests.repairSample());
-    }
-
-    /** Returns the services for anti-entropy. */
-    AntiEntropyContext antiEntropy(PeerContext shared, BackgroundRateLimiter limiter) {
-        NodeSettings.AntiEntropy antiEntropy = settings.antiEntropy();
-        AntiEntropyContext.Limits limits = new AntiEntropyContext.Limits(
-                antiEntropy.every().map(Duration::toNanos).orElse(0L),
-                antiEntropy.objectsMax(),
-                antiEntropy.exchangesMax(),
-                settings.cluster().partitions());
-        return new AntiEntropyContext(
-                shared, limits, store -> policy(store).policy().written(), limiter, new AtomicInteger());
-    }
-
-    /**
-     * Returns the services for tombstone removal. It is off if anti-entropy is off: a replica that misses an order to
-     * purge learns of it only by anti-entropy.
-     */
-    PurgeContext purge(PeerContext shared) {
-        return new PurgeContext(
-                shared,
-                purgeEvery(),
-                settings.requests().messageLifetime().toNanos(),
-                settings.cluster().partitions());
-    }
-
-    private long purgeEvery() {
-        NodeSettings.AntiEntropy antiEntropy = settings.antiEntropy();
-        return antiEntropy
-                .every()
-                .flatMap(every -> antiEntropy.purgeEvery())
-                .map(Duration::toNanos)
-                .orElse(0L);
     }
 
     /**
@@ -92,7 +40,7 @@ final class StorePolicies {
                 2 * requests.idTtl().toMillis());
         return new PurgePolicy(
                 millis + requests.clockSkewMax().toMillis(),
-                purgeEvery() > 0,
+                PurgeLane.everyNanos(settings.antiEntropy()) > 0,
                 settings.antiEntropy().purgeEntries().orElse(0),
                 store -> policy(store).lastWriteOnly());
     }

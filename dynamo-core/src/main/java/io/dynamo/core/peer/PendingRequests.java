@@ -96,7 +96,7 @@ public final class PendingRequests {
     public void wakeBy(long nanos) {
         if (nanos < armedNanos) {
             armedNanos = nanos;
-            runtime.schedule(nanos - runtime.nanoTime(), () -> lane.execute(() -> wake(nanos)));
+            lane.schedule(nanos - runtime.nanoTime(), () -> wake(nanos));
         }
     }
 

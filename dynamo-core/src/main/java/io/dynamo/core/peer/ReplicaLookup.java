@@ -1,5 +1,6 @@
 package io.dynamo.core.peer;
 
+import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.replica.OwnedKeys;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.ring.StoredKey;
@@ -25,9 +26,8 @@ public final class ReplicaLookup implements OwnedKeys {
         this.routing = routing;
     }
 
-    /** Returns a lookup in another routing table. */
-    public ReplicaLookup in(Supplier<RoutingTable> other) {
-        return new ReplicaLookup(other);
+    public RoutingTable routing() {
+        return routing.get();
     }
 
     @Override
@@ -42,9 +42,13 @@ public final class ReplicaLookup implements OwnedKeys {
                         < table.movingQuorum(key.store()).n();
     }
 
-    /** Returns whether reads of a store ask this node as an owner. A next owner is not asked while it copies its data. */
-    public boolean isAsked(String store, int partition) {
-        return isAsked(routing.get(), store, partition);
+    /**
+     * Returns whether this node may lack data of a store, so that it rejects reads of a partition. An owner that copies
+     * the partition only because N changes has its data; a next owner is not asked while it copies.
+     */
+    public boolean isRecovering(RecoveryState recovery, String store, int partition) {
+        return recovery.isIncomplete(partition)
+                && (recovery.isAfterLoss() || !isAsked(routing.get(), store, partition));
     }
 
     /** Each write of a replica asks this about ten times, so the store is looked up only if its N matters. */

@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +35,7 @@ public final class DataDirectoryRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryRegistry.class);
     private static final byte[] MEMBERS = "members".getBytes(StandardCharsets.UTF_8);
 
-    private final Own self;
-    private final StorageEngine engine;
-    private final Consumer<Runnable> control;
+    private final NodeServices services;
     // Entries of members that are not configured at present: they may come back.
     private DirectoryTable absent;
     private volatile DirectoryTable table;
@@ -48,23 +46,15 @@ public final class DataDirectoryRegistry {
     // When a node on each directory was last heard, whether linked or not.
     private final Map<DirectoryId, Long> heard = new TreeMap<>();
 
-    /** This node's id and directory. */
-    public record Own(String id, DirectoryId directory) {}
-
     /**
      * Reads the stored directories.
      *
-     * @param self this node's id and directory
      * @param members the ids of all members
-     * @param engine the storage
-     * @param control runs tasks on the control lane
      * @throws StorageException if they cannot be read
      */
-    public DataDirectoryRegistry(Own self, Set<String> members, StorageEngine engine, Consumer<Runnable> control) {
-        this.self = self;
-        this.control = control;
-        this.engine = engine;
-        DirectoryTable stored = stored(engine);
+    public DataDirectoryRegistry(NodeServices services, Set<String> members) {
+        this.services = services;
+        DirectoryTable stored = stored(services.engine());
         this.table = stored.only(members::contains);
         this.absent = stored.only(member -> !members.contains(member));
     }
@@ -146,7 +136,7 @@ public final class DataDirectoryRegistry {
      */
     private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
         Entry known = table.of(member);
-        byte[] own = engine.get(KeySpace.META, directoryKey(member));
+        byte[] own = services.engine().get(KeySpace.META, directoryKey(member));
         NavigableSet<DirectoryId> rivals = new TreeSet<>(known.present());
         if (own != null && !known.isRetired(DirectoryId.of(own))) {
             rivals.clear();
@@ -179,20 +169,20 @@ public final class DataDirectoryRegistry {
                 .put(KeySpace.META, MEMBERS, DirectoryTableCodec.encode(next.merge(absent)));
         write(
                 batch,
-                failure -> control.accept(() -> {
+                failure -> services.control().execute(() -> {
                     beingReplaced = null;
                     if (failure == null) {
                         table = table.merge(next);
                         LOG.warn(
                                 "node {}: {} has a new data directory: accepted; it serves reads after it has"
                                         + " recovered its data",
-                                self.id(),
+                                services.id(),
                                 member);
                         whenStored.run();
                     } else {
                         LOG.warn(
                                 "node {}: could not store the new data directory of {}, will try again: {}",
-                                self.id(),
+                                services.id(),
                                 member,
                                 failure.getMessage());
                     }
@@ -204,7 +194,8 @@ public final class DataDirectoryRegistry {
 
     /** Adds to a batch the directory of a member that has accepted this node, and this node's own. */
     public WriteBatch remember(WriteBatch batch, String member, DirectoryId directory) {
-        table = table.with(member, directory).with(self.id(), self.directory());
+        table = table.with(member, directory)
+                .with(services.id(), DirectoryId.of(services.incarnations().directory()));
         return withTable(batch.put(KeySpace.META, directoryKey(member), directory.bytes()));
     }
 
@@ -229,10 +220,10 @@ public final class DataDirectoryRegistry {
         }
         write(batch, failure -> {
             if (failure != null) {
-                control.accept(this::notRemembered);
+                services.control().execute(this::notRemembered);
                 LOG.warn(
                         "node {}: could not store the data directories of the members, will try again: {}",
-                        self.id(),
+                        services.id(),
                         failure.getMessage());
             }
         });
@@ -246,7 +237,7 @@ public final class DataDirectoryRegistry {
 
     public void write(WriteBatch batch, Written done) {
         try {
-            engine.write(batch, Durability.SYNC, done::written);
+            services.engine().write(batch, Durability.SYNC, done::written);
         } catch (StorageException e) {
             done.written(e);
         }

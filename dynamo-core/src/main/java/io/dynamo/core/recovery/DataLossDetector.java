@@ -3,9 +3,9 @@ package io.dynamo.core.recovery;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.RecoveryState.State;
 import io.dynamo.core.datadir.StartupCheckpoint;
-import io.dynamo.core.link.MembershipContext;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
@@ -27,19 +27,19 @@ public final class DataLossDetector {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataLossDetector.class);
 
-    private final MembershipContext context;
+    private final NodeServices services;
     private final RecoveryState recovery;
     private final Collection<PeerLink> links;
     private final Supplier<ClusterState> state;
     private final DataDirectoryRegistry directories;
 
     public DataLossDetector(
-            MembershipContext context,
+            NodeServices services,
             Collection<PeerLink> links,
             Supplier<ClusterState> state,
             DataDirectoryRegistry directories) {
-        this.context = context;
-        this.recovery = context.callbacks().recovery();
+        this.services = services;
+        this.recovery = services.recovery();
         this.links = links;
         this.state = state;
         this.directories = directories;
@@ -66,7 +66,7 @@ public final class DataLossDetector {
             LOG.warn(
                     "node {}: data was lost: {} knows an earlier data directory of this node. Writes are accepted;"
                             + " reads of a partition are served once it was compared with its other owners",
-                    context.settings().nodeId(),
+                    services.id(),
                     member);
         }
         return recovery.markDataLost(ownPartitions());
@@ -94,7 +94,7 @@ public final class DataLossDetector {
 
     /** Returns the partitions that this node owns, for some store. */
     public BitSet ownPartitions() {
-        return state.get().ownedBy(context.settings().nodeId(), context.settings()::replicasMax);
+        return services.ownedIn(state.get());
     }
 
     /** Once all members have accepted this node and none knows an earlier directory, no data was lost. */
@@ -114,7 +114,7 @@ public final class DataLossDetector {
             LOG.warn(
                     "node {}: serves reads, assuming that no data was lost: {} did not answer within"
                             + " cluster.ready-timeout",
-                    context.settings().nodeId(),
+                    services.id(),
                     notAcceptedBy());
             directories.write(batch, this::logNotStored);
         }
@@ -124,7 +124,7 @@ public final class DataLossDetector {
         if (failure != null) {
             LOG.warn(
                     "node {}: could not store that no data was lost, will be decided again at the next start: {}",
-                    context.settings().nodeId(),
+                    services.id(),
                     failure.getMessage());
         }
     }

@@ -3,8 +3,9 @@ package io.dynamo.core.recovery;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StartupCheckpoint;
-import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.spi.StorageException;
@@ -31,7 +32,8 @@ public final class StaleDiskDetector {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
 
-    private final MembershipContext context;
+    private final NodeServices services;
+    private final Lanes lanes;
     private final RecoveryState recovery;
     private final Supplier<BitSet> partitions;
     private final DataDirectoryRegistry directories;
@@ -40,9 +42,10 @@ public final class StaleDiskDetector {
     private boolean isRemoving;
 
     public StaleDiskDetector(
-            MembershipContext context, Supplier<BitSet> partitions, DataDirectoryRegistry directories) {
-        this.context = context;
-        this.recovery = context.callbacks().recovery();
+            NodeServices services, Lanes lanes, Supplier<BitSet> partitions, DataDirectoryRegistry directories) {
+        this.services = services;
+        this.lanes = lanes;
+        this.recovery = services.recovery();
         this.partitions = partitions;
         this.directories = directories;
     }
@@ -53,14 +56,14 @@ public final class StaleDiskDetector {
      * @param isLinked whether the receiver is linked; it knows the purge progress then
      */
     public Handshake.DirectoryState state(boolean isLinked) {
-        MembershipContext.Self self = context.self();
-        long startedMillis = self.incarnations().startedMillis();
-        long commits = context.engine().durableSequence();
+
+        long startedMillis = services.incarnations().startedMillis();
+        long commits = services.engine().durableSequence();
         return new Handshake.DirectoryState(
                 startedMillis,
                 isKnown && recovery.isStored()
                         ? StartupCheckpoint.NOTHING
-                        : self.incarnations().checkpoint(),
+                        : services.incarnations().checkpoint(),
                 commits,
                 recovery.wasRolledBack(),
                 isLinked,
@@ -69,15 +72,11 @@ public final class StaleDiskDetector {
 
     private List<PurgeProgress> progress() {
         try {
-            return List.copyOf(PurgeProgress.stored(context.engine()));
+            return List.copyOf(PurgeProgress.stored(services.engine()));
         } catch (StorageException e) {
-            LOG.warn("node {}: cannot read its purge progress, will try again: {}", id(), e.getMessage());
+            LOG.warn("node {}: cannot read its purge progress, will try again: {}", services.id(), e.getMessage());
             return List.of();
         }
-    }
-
-    private String id() {
-        return context.settings().nodeId();
     }
 
     /** Handles the report of a member that has seen a later state; returns whether that is new. */
@@ -89,7 +88,7 @@ public final class StaleDiskDetector {
         LOG.warn(
                 "node {}: data directory was restored from an old copy, as {} reports: {}. Writes are accepted; reads"
                         + " of a partition are served once it was compared with its other owners",
-                id(),
+                services.id(),
                 member,
                 theirs.reason());
         recovery.markRolledBack(partitions.get());
@@ -99,7 +98,10 @@ public final class StaleDiskDetector {
 
     private void logNotStored(@Nullable StorageException failure) {
         if (failure != null) {
-            LOG.warn("node {}: could not store that its data directory is an old copy: {}", id(), failure.getMessage());
+            LOG.warn(
+                    "node {}: could not store that its data directory is an old copy: {}",
+                    services.id(),
+                    failure.getMessage());
         }
     }
 
@@ -135,15 +137,13 @@ public final class StaleDiskDetector {
                 LOG.warn(
                         "node {}: data directory is older than the cluster's purge history ({} partitions, reported by"
                                 + " {}): deleting records that may have been purged",
-                        id(),
+                        services.id(),
                         missing.size(),
                         member);
             }
-            context.callbacks()
-                    .remover()
-                    .begin(missing, () -> context.callbacks().control().accept(this::removed));
+            lanes.removeStaleData(missing, () -> services.control().execute(this::removed));
         }
-        return "node " + id() + " first takes over the cluster's purge history";
+        return "node " + services.id() + " first takes over the cluster's purge history";
     }
 
     private void removed() {
@@ -157,7 +157,7 @@ public final class StaleDiskDetector {
      */
     private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
         Map<Integer, Long> own = new TreeMap<>();
-        PurgeProgress.stored(context.engine()).forEach(one -> own.put(one.partition(), one.voted()));
+        PurgeProgress.stored(services.engine()).forEach(one -> own.put(one.partition(), one.voted()));
         boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK;
         List<PurgeProgress> missing = new ArrayList<>();
         for (PurgeProgress one : theirs) {

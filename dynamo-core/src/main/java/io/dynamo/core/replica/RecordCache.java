@@ -5,15 +5,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
+import io.dynamo.spi.StorageEngine;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches decoded records that are durable in the storage engine. Only requests add records; commits update those in the
  * cache. Records received from other nodes are not added: they would displace records that clients read.
  */
-interface RecordCache {
+public interface RecordCache {
 
     /** Memory that a value may keep alive without being counted: the rest of its record or message. */
     int LITTLE = 1_024;
@@ -29,6 +31,19 @@ interface RecordCache {
     void remove(StoredKey key);
 
     void clear();
+
+    /**
+     * Returns the source of each lane's cache. All lanes share one, unless the engine is in memory.
+     *
+     * @param isVirtual whether the node runs in a deterministic simulation
+     */
+    static Supplier<RecordCache> forLanes(StorageEngine engine, long bytesMax, boolean isVirtual) {
+        if (engine.isInMemory()) {
+            return RecordCache::last;
+        }
+        RecordCache shared = isVirtual ? leastRecentlyUsed(bytesMax) : caffeine(bytesMax);
+        return () -> shared;
+    }
 
     /**
      * Returns a cache of one record, for in-memory engines: a request reads its record several times. For one lane

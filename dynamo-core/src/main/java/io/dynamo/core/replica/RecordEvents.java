@@ -24,19 +24,9 @@ public final class RecordEvents {
     private final EventSink sink;
     private final Function<Actor, String> members;
 
-    /**
-     * Tells the events of a node.
-     *
-     * @param sink the node's listeners
-     * @param members the node to which an actor belongs; empty if that is not known
-     */
-    public RecordEvents(EventSink sink, Function<Actor, String> members) {
+    RecordEvents(EventSink sink, Function<Actor, String> members) {
         this.sink = sink;
         this.members = members;
-    }
-
-    EventSink sink() {
-        return sink;
     }
 
     /** The engine has a batch. */

@@ -7,6 +7,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
@@ -53,16 +54,23 @@ public final class Replica {
     private PurgeFilter purged = PurgeFilter.NONE;
     private @Nullable CommitBatch open;
 
-    Replica(ReplicaContext context, OwnedKeys owned) {
-        this.runtime = context.runtime;
-        this.incarnations = context.incarnations;
-        this.stored = new RecordReader(context.engine, owned, context.laneCache());
-        this.skewMicrosMax = TimeUnit.MILLISECONDS.toMicros(context.skewMillisMax);
-        this.staged = new UncommittedRecords(context.buffer, owned);
-        this.writeIds = new IdempotencyIndex(context.engine);
+    /**
+     * Creates the replica of a lane. {@link #confineTo} has to follow.
+     *
+     * @param owned the keys of which this node is an owner; they may change, but only between two tasks of the lane
+     * @param members returns the node to which an actor belongs, for events; empty if that is not known
+     */
+    public Replica(NodeServices node, OwnedKeys owned, RecordCache cache, Function<Actor, String> members) {
+        this.runtime = node.runtime();
+        this.incarnations = node.incarnations();
+        this.stored = new RecordReader(node.engine(), owned, cache);
+        this.skewMicrosMax = TimeUnit.MILLISECONDS.toMicros(
+                node.settings().requests().clockSkewMax().toMillis());
+        this.staged = new UncommittedRecords(node.stats().buffer(), owned);
+        this.writeIds = new IdempotencyIndex(node.engine());
         this.owned = owned;
-        this.queue = new CommitQueue(context.engine, this::finish);
-        this.events = context.events;
+        this.queue = new CommitQueue(node.engine(), this::finish);
+        this.events = new RecordEvents(node.events(), members);
     }
 
     /** Sets the lane that the replica is confined to. It runs completions that arrive on other threads. */

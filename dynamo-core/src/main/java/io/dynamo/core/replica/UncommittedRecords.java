@@ -1,5 +1,6 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.core.metrics.WriteBuffer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.StorageException;
 import java.util.LinkedHashMap;

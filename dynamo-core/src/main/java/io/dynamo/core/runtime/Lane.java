@@ -74,6 +74,16 @@ public final class Lane {
         return true;
     }
 
+    /** Runs a task on this lane after a delay. */
+    public void schedule(long delayNanos, Runnable task) {
+        runtime.schedule(delayNanos, () -> execute(task));
+    }
+
+    /** Runs a task on this lane after the current drain, so that long work lets commits and requests through. */
+    public void executeLater(Runnable task) {
+        runtime.execute(() -> execute(task));
+    }
+
     private void enter(Runnable task, int tasksMax) {
         // The count alone does not tell whose task is done: a task that this thread queued earlier may still wait while
         // its count was used up by another one. So run in place only if the queue is empty.

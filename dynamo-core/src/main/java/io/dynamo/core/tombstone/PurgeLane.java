@@ -1,13 +1,15 @@
 package io.dynamo.core.tombstone;
 
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
-import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,11 +36,11 @@ public final class PurgeLane implements PartitionListener {
     private static final int ENTRY_BYTES = 32;
     private static final long AT_ONCE_NANOS = 1;
 
-    final PurgeContext context;
+    final LaneServices services;
     final PendingRequests requests;
     final PurgeRequestHandler handler;
     private final Tombstones tombstones;
-    private final NodeRuntime runtime;
+    private final long everyNanos;
     private final SortedSet<Integer> partitions = new TreeSet<>();
     // The highest round number heard of, by partition.
     private final SortedMap<Integer, Long> epochs = new TreeMap<>();
@@ -52,19 +54,25 @@ public final class PurgeLane implements PartitionListener {
     /**
      * Creates the purging of a lane; {@link #start} begins it.
      *
-     * @param context shared by all lanes of the node, with the routing table of this one
-     * @param requests the pending requests of the lane
-     * @param tombstones the tombstones of the lane
      * @param sources everything on the lane that sends or merges records
      */
-    public PurgeLane(
-            PurgeContext context, PendingRequests requests, Tombstones tombstones, List<ResurrectionSource> sources) {
-        this.context = context;
-        this.requests = requests;
+    public PurgeLane(LaneServices services, Tombstones tombstones, List<ResurrectionSource> sources) {
+        this.services = services;
+        this.requests = services.requests();
         this.tombstones = tombstones;
-        this.runtime = context.shared().runtime();
-        this.handler = new PurgeRequestHandler(
-                context.shared(), tombstones, new ResurrectionSources(tombstones, sources), context.partitions());
+        this.everyNanos = everyNanos(services.settings().antiEntropy());
+        this.handler = new PurgeRequestHandler(services, tombstones, new ResurrectionSources(tombstones, sources));
+    }
+
+    /**
+     * Returns the interval between two looks at a partition, or 0 if purging is off. It is off if anti-entropy is: only
+     * by that does a replica learn of a purge that it has missed.
+     */
+    public static long everyNanos(NodeSettings.AntiEntropy settings) {
+        return settings.every()
+                .flatMap(every -> settings.purgeEvery())
+                .map(Duration::toNanos)
+                .orElse(0L);
     }
 
     @Override
@@ -80,8 +88,8 @@ public final class PurgeLane implements PartitionListener {
 
     /** Starts the regular looks, if purging is enabled. */
     public void start() {
-        if (context.everyNanos() > 0) {
-            later(runtime.random("purge-" + requests.number()).nextLong(context.everyNanos()), this::round);
+        if (everyNanos > 0) {
+            later(services.runtime().random("purge-" + requests.number()).nextLong(everyNanos), this::round);
         }
     }
 
@@ -119,30 +127,28 @@ public final class PurgeLane implements PartitionListener {
     }
 
     void later(long nanos, Runnable task) {
-        runtime.schedule(
-                nanos,
-                () -> requests.lane().execute(() -> {
-                    if (!isClosed) {
-                        task.run();
-                    }
-                }));
+        services.lane().schedule(nanos, () -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
     }
 
     private void round() {
         List.copyOf(partitions).forEach(this::look);
-        later(context.everyNanos(), this::round);
+        later(everyNanos, this::round);
     }
 
     private void look(int partition) {
         // A next owner has no part in purging yet, and could bring back what it copied before.
         if (running.contains(partition)
-                || context.shared().recovery().isIncomplete(partition)
-                || context.shared().routing().get().isMoving()) {
+                || services.recovery().isIncomplete(partition)
+                || services.routing().isMoving()) {
             return;
         }
         try {
             List<Candidate> batch = batch(tombstones.due(partition, PurgeRequest.ITEMS_MAX));
-            Peer[] list = context.shared().routing().get().preferenceList(partition);
+            Peer[] list = services.routing().preferenceList(partition);
             if (batch.isEmpty() || !list[0].isSelf()) {
                 blockedBy(partition, List.of());
                 return;

@@ -1,7 +1,7 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.core.merkle.Digest;
-import io.dynamo.core.peer.PeerContext;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
@@ -21,10 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** Answers the steps of a purge round, from this node or another one. Confined to the lane. */
 final class PurgeRequestHandler {
 
-    private final PeerContext shared;
+    private final LaneServices services;
     private final Tombstones tombstones;
     private final ResurrectionSources resurrectionSources;
-    private final int partitions;
     private final PerPartition<Prepared> prepared = new PerPartition<>();
     private final PerPartition<Watch> watches = new PerPartition<>();
 
@@ -63,12 +62,10 @@ final class PurgeRequestHandler {
         }
     }
 
-    PurgeRequestHandler(
-            PeerContext shared, Tombstones tombstones, ResurrectionSources resurrectionSources, int partitions) {
-        this.shared = shared;
+    PurgeRequestHandler(LaneServices services, Tombstones tombstones, ResurrectionSources resurrectionSources) {
+        this.services = services;
         this.tombstones = tombstones;
         this.resurrectionSources = resurrectionSources;
-        this.partitions = partitions;
     }
 
     /**
@@ -77,14 +74,15 @@ final class PurgeRequestHandler {
      * @param done receives the answer; null to send none, as if the request was lost
      */
     void answer(String sender, PurgeRequest request, Consumer<@Nullable PurgeResponse> done) {
-        if (shared.routing().get().isMoving() && request.epoch() != 0) {
+        if (services.routing().isMoving() && request.epoch() != 0) {
             done.accept(new PurgeResponse(request.request(), request.epoch(), List.of()));
             return;
         }
         try {
             List<Candidate> items = new ArrayList<>(request.items().size());
             for (PurgeRequest.Item item : request.items()) {
-                StoredKey key = StoredKey.of(request.store(), item.key(), partitions);
+                StoredKey key = StoredKey.of(
+                        request.store(), item.key(), services.node().partitions());
                 if (key.partition() != request.partition()) {
                     return;
                 }
@@ -117,7 +115,7 @@ final class PurgeRequestHandler {
             }
             return;
         }
-        if (request.epoch() <= known || shared.recovery().isIncomplete(partition)) {
+        if (request.epoch() <= known || services.recovery().isIncomplete(partition)) {
             done.accept(new PurgeResponse(request.request(), known, List.of()));
             return;
         }
@@ -186,7 +184,7 @@ final class PurgeRequestHandler {
         Watch watch = new Watch(
                 sender,
                 request.epoch(),
-                shared.runtime().nanoTime(),
+                services.runtime().nanoTime(),
                 keys,
                 new LinkedHashSet<>(),
                 new LinkedHashMap<>());
@@ -230,7 +228,7 @@ final class PurgeRequestHandler {
         for (int place : agreed) {
             Candidate item = items.get(place);
             if (tombstones.remove(item) && !item.isPurge()) {
-                shared.stats().forgotten();
+                services.stats().forgotten();
             }
         }
         PurgeResponse answer = new PurgeResponse(request.request(), tombstones.epoch(partition), agreed);

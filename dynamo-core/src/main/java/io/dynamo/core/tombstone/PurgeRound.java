@@ -61,12 +61,12 @@ final class PurgeRound {
         this.list = list;
         this.done = done;
         this.items = batch;
-        this.startNanos = home.context.shared().runtime().nanoTime();
+        this.startNanos = home.services.runtime().nanoTime();
         this.placement = placement();
     }
 
     private long placement() {
-        return home.context.shared().routing().get().digest();
+        return home.services.routing().digest();
     }
 
     void start() {
@@ -76,7 +76,7 @@ final class PurgeRound {
     private List<Peer> owners() {
         List<Peer> owners = new ArrayList<>();
         for (Peer peer : list) {
-            if (home.context.shared().owners().owner(items.get(0).key(), peer.id()) != null) {
+            if (home.services.owners().owner(items.get(0).key(), peer.id()) != null) {
                 owners.add(peer);
             }
         }
@@ -139,8 +139,8 @@ final class PurgeRound {
             boolean isClear = answers.size() == list.length
                     && answers.values().stream()
                             .allMatch(answer -> answer.agreed().size() == items.size());
-            long limitNanos = Math.max(QUIESCE_MIN_NANOS, home.context.lifetimeNanos());
-            if (isClear || home.context.shared().runtime().nanoTime() - startNanos >= limitNanos) {
+            long limitNanos = Math.max(QUIESCE_MIN_NANOS, lifetimeNanos());
+            if (isClear || home.services.runtime().nanoTime() - startNanos >= limitNanos) {
                 quiesced(answers);
             } else {
                 home.later(AGAIN_NANOS, this::quiesce);
@@ -154,7 +154,7 @@ final class PurgeRound {
             end(0, epoch);
         } else {
             // One tenth more, as clocks run at slightly different speeds.
-            home.later(home.context.lifetimeNanos() + home.context.lifetimeNanos() / 10, this::confirm);
+            home.later(lifetimeNanos() + lifetimeNanos() / 10, this::confirm);
         }
     }
 
@@ -172,5 +172,9 @@ final class PurgeRound {
 
     private void end(int purged, long highest) {
         done.accept(new Ended(purged, List.copyOf(blockedBy), highest));
+    }
+
+    private long lifetimeNanos() {
+        return home.services.settings().requests().messageLifetime().toNanos();
     }
 }

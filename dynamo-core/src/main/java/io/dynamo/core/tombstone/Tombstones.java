@@ -9,9 +9,9 @@ import io.dynamo.core.replica.CommitParticipant;
 import io.dynamo.core.replica.PurgeFilter;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
@@ -52,20 +52,20 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * Creates the tombstones of a lane.
      *
      * @param replica the lane's records and hints
-     * @param context the services that the replicas of all lanes share
      * @param policy how old a tombstone must be
      */
-    public Tombstones(Replica replica, ReplicaContext context, PurgePolicy policy) {
+    public Tombstones(Replica replica, NodeServices node, PurgePolicy policy) {
         this.replica = replica;
-        this.runtime = context.runtime();
-        this.engine = context.engine();
-        this.events = context.events();
+        this.runtime = node.runtime();
+        this.engine = node.engine();
+        this.events = node.events();
         this.queue = new PurgeQueue(engine, policy);
         this.purgedTombstones = new PurgedTombstones(engine);
         this.obsoleteEntries = new ObsoleteEntries(policy);
         // A timestamp may be ahead of its writer's clock by clock.skew-max, and this clock may lag behind another
         // owner's by as much.
-        this.minAgeMillis = policy.millis() - 2 * context.skewMillisMax();
+        this.minAgeMillis =
+                policy.millis() - 2 * node.settings().requests().clockSkewMax().toMillis();
     }
 
     /** Moves the entry of a record in the purge queue, and notes a hint of a watched key. */

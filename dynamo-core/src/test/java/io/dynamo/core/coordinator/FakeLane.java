@@ -1,69 +1,69 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.core.admission.OperationLimit;
+import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
-import io.dynamo.core.datadir.RecoveryState;
-import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.HintQuota;
-import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.LaneData;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerContext;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.ReplicaContext;
+import io.dynamo.core.replica.RecordCache;
+import io.dynamo.core.replica.RecordPolicy;
+import io.dynamo.core.replica.Replica;
+import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
+import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** One lane of a node: its data and its coordinator. The test plays the other nodes. */
 final class FakeLane {
 
-    private static final long QUARTER_SECOND = 250_000_000L;
+    static final StorePolicy STORE =
+            new StorePolicy("s", new RecordPolicy(Durability.BUFFERED, false), false, true, 100, 25, 1 << 20);
+
+    private static final DynamoConfig CONFIG = DynamoConfig.empty()
+            .with("write-id.retention", "60s")
+            .with("read.hedge.min", "250ms")
+            .with("read.hedge.max", "250ms")
+            .with("read.repair-sample", "0");
 
     final StorageEngine engine = new MemoryStorageProvider()
             .configure(new PluginConfig("storage.memory", new TreeMap<>()))
             .open();
-    final PeerContext context;
+    final LaneServices services;
     final LaneData data;
     final Lane lane;
     final PendingRequests requests;
     final Coordinator coordinator;
 
     FakeLane(FakeRuntime runtime, Peer self, Supplier<RoutingTable> routing, long hintBytes) {
-        IncarnationStore incarnations = new IncarnationStore(runtime, engine, new byte[16]);
-        incarnations.start(failure -> {});
-        context = new PeerContext(
+        NodeServices node = NodeServices.of(
+                SettingsReader.read(CONFIG).require(List.of()),
                 runtime,
                 engine,
-                new RecoveryState(runtime, engine),
-                self,
-                routing,
-                new ReplicaLookup(routing),
-                new NodeStats(),
-                new EventSink(self.id(), runtime));
-        data = LaneData.of(
-                new ReplicaContext(runtime, engine, incarnations, new ReplicaContext.Limits(1 << 20, true, 60_000)),
-                context.owners(),
-                new HintQuota(hintBytes),
-                new PurgePolicy(Long.MAX_VALUE, false, 0));
-        lane = new Lane(runtime, data.replica()::commitStaged, failure -> {
+                IncarnationStore.open(runtime, engine, new byte[16]).join());
+        ReplicaLookup owners = new ReplicaLookup(routing);
+        Replica replica = new Replica(node, owners, RecordCache.last(), actor -> "");
+        data = LaneData.of(node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0));
+        lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new AssertionError(failure);
         });
-        data.replica().confineTo(lane);
+        replica.confineTo(lane);
         requests = new PendingRequests(runtime, lane, 0, runtime.random("requests"));
-        CoordinatorContext.Limits limits = new CoordinatorContext.Limits(60_000, QUARTER_SECOND, QUARTER_SECOND, 0);
+        services = new LaneServices(node, self, owners, replica, requests, store -> STORE);
         coordinator = new Coordinator(
-                new CoordinatorContext(context, new OperationLimit(100, () -> {}), limits),
-                requests,
-                data.replica(),
-                data.handoffs(),
-                runtime.random("coordinator"));
+                services, new OperationLimit(100, () -> {}), data.handoffs(), runtime.random("coordinator"));
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,9 +15,7 @@ import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.HintsFullException;
-import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.runtime.Lane;
@@ -29,7 +28,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.ArrayList;
@@ -48,8 +46,6 @@ import org.junit.jupiter.api.Test;
 class FallbackTest {
 
     private static final StoredKey KEY = StoredKey.of("s", "k".getBytes(), 8);
-    private static final StorePolicy STORE =
-            new StorePolicy("s", new RecordPolicy(Durability.BUFFERED, false), false, true, 100, 25, 1 << 20);
     private static final long SECOND = 1_000_000_000L;
     private static final WritePlan W1 = new WritePlan(1, 0, 0, SECOND, false);
 
@@ -104,7 +100,7 @@ class FallbackTest {
                 Long.MAX_VALUE,
                 new BackgroundThrottle(runtime, new NodeStats(), SECOND, () -> routing),
                 new BackgroundMemory(1 << 20));
-        new Handoff(home.context, home.requests, home.data.handoffs(), limiter, store -> STORE, Long.MAX_VALUE);
+        new Handoff(home.services, home.data.handoffs(), limiter);
     }
 
     private WriteCommand command(int number, CausalContext seen, WriteCommand.Attempt attempt) {

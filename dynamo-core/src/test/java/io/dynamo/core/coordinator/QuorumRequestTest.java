@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -9,8 +10,6 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.RecordPolicy;
-import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.runtime.Lane;
@@ -38,8 +37,6 @@ import org.junit.jupiter.api.Test;
 class QuorumRequestTest {
 
     private static final StoredKey KEY = StoredKey.of("s", "k".getBytes(), 8);
-    private static final StorePolicy STORE =
-            new StorePolicy("s", new RecordPolicy(Durability.BUFFERED, false), false, true, 100, 25, 1 << 20);
     private static final long SECOND = 1_000_000_000L;
     private static final ReadPlan READ = new ReadPlan(2, 0, false, SECOND, false);
     private static final WritePlan WRITE = new WritePlan(2, 0, 0, SECOND, false);

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -8,8 +9,6 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.RecordPolicy;
-import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.FakeRuntime;
 import io.dynamo.core.runtime.Lane;
@@ -23,7 +22,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import io.dynamo.spi.Durability;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,8 +32,6 @@ import org.junit.jupiter.api.Test;
 class SloppyQuorumTest {
 
     private static final StoredKey KEY = StoredKey.of("s", "k".getBytes(), 8);
-    private static final StorePolicy STORE =
-            new StorePolicy("s", new RecordPolicy(Durability.BUFFERED, false), false, true, 100, 25, 1 << 20);
     private static final long SECOND = 1_000_000_000L;
     private static final ReadPlan READ = new ReadPlan(2, 0, false, SECOND, false);
     private static final WritePlan WRITE = new WritePlan(2, 0, 0, SECOND, false);

@@ -1,19 +1,22 @@
 package io.dynamo.examples.benchmarks;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.Plugins;
 import io.dynamo.api.WriteId;
+import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.node.LaneData;
 import io.dynamo.core.replica.Mint;
 import io.dynamo.core.replica.OwnedKeys;
+import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
@@ -26,6 +29,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -90,17 +94,17 @@ public class ReplicaWriteBenchmark {
                         .orElseThrow();
         engine = provider.configure(new PluginConfig("storage." + name, settings))
                 .open();
-        IncarnationStore incarnations = new IncarnationStore(runtime, engine, new byte[16]);
-        CountDownLatch started = new CountDownLatch(1);
-        incarnations.start(failure -> started.countDown());
-        started.await();
-        replica = LaneData.of(
-                        new ReplicaContext(
-                                runtime, engine, incarnations, new ReplicaContext.Limits(64 << 20, false, 60_000)),
-                        OwnedKeys.ALL,
-                        new HintQuota(0),
-                        new PurgePolicy(Long.MAX_VALUE, false, 0))
-                .replica();
+        NodeServices node = NodeServices.of(
+                SettingsReader.read(DynamoConfig.empty()).require(List.of()),
+                runtime,
+                engine,
+                IncarnationStore.open(runtime, engine, new byte[16]).join());
+        replica = new Replica(
+                node,
+                OwnedKeys.ALL,
+                RecordCache.forLanes(engine, 64 << 20, false).get(),
+                actor -> "");
+        LaneData.of(node, replica, new HintQuota(0), new PurgePolicy(Long.MAX_VALUE, false, 0));
         lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new IllegalStateException(failure);
         });

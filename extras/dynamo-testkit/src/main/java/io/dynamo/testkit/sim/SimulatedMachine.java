@@ -3,8 +3,8 @@ package io.dynamo.testkit.sim;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.NodeContext;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.runtime.StopReason;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.Transport;
@@ -82,13 +82,12 @@ final class SimulatedMachine {
             BoundTransport endpoint) {
         CompletableFuture<NodeCore> started;
         try {
-            started = NodeCore.start(new NodeContext(
+            started = NodeCore.start(
                     settings,
-                    new NodeContext.Host(starting.runtime, true, shape.lanes()),
-                    new NodeContext.Storage(
-                            VirtualStorageEngine.open(cluster.scheduler(), starting.runtime, disk),
-                            shape.synced() ? Durability.SYNC : Durability.BUFFERED),
-                    endpoint));
+                    starting.runtime,
+                    VirtualStorageEngine.open(cluster.scheduler(), starting.runtime, disk),
+                    endpoint,
+                    new NodeCore.Host(shape.lanes(), true, shape.synced() ? Durability.SYNC : Durability.BUFFERED));
         } catch (StorageException e) {
             started = CompletableFuture.failedFuture(e);
         }
@@ -144,7 +143,7 @@ final class SimulatedMachine {
                 ? bufferedMost
                 : Math.max(bufferedMost, core.figures().buffer().most());
         String problem = core == null ? "" : core.health().problem();
-        if (problem.startsWith(NodeCore.BROKEN)) {
+        if (problem.startsWith(StopReason.BROKEN)) {
             brokenInvariants.add("node " + member.id() + ": " + problem);
         }
     }

@@ -2,7 +2,11 @@ package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.WriteBatch;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +25,10 @@ public final class KnownDirectories {
     public static void store(StorageEngine engine, Map<String, DirectoryId> directories) {
         Map<String, Entry> entries = new TreeMap<>();
         directories.forEach((id, directory) -> entries.put(id, Entry.of(List.of(directory), new TreeMap<>())));
-        var self = new DataDirectoryRegistry.Own("", new DirectoryId(0, 0));
-        new DataDirectoryRegistry(self, directories.keySet(), engine, Runnable::run).learn(DirectoryTable.of(entries));
+        byte[] table = DirectoryTableCodec.encode(DirectoryTable.of(entries));
+        engine.write(
+                new WriteBatch().put(KeySpace.META, "members".getBytes(StandardCharsets.UTF_8), table),
+                Durability.SYNC,
+                failure -> {});
     }
 }

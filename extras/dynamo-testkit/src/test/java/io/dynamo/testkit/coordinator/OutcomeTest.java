@@ -15,7 +15,6 @@ import io.dynamo.api.Store;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.NodeContext;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.transport.InProcessNetwork;
@@ -180,11 +179,12 @@ class OutcomeTest {
         TestEngine engine = new TestEngine();
         InProcessNetwork network = new InProcessNetwork();
         BoundTransport endpoint = new BoundTransport(network.transport(new Address("test", 0), runtime));
-        NodeCore core = NodeCore.start(new NodeContext(
+        NodeCore core = NodeCore.start(
                         SettingsReader.read(config).require(List.of()),
-                        new NodeContext.Host(runtime, false, 1),
-                        new NodeContext.Storage(engine, Durability.SYNC),
-                        endpoint))
+                        runtime,
+                        engine,
+                        endpoint,
+                        new NodeCore.Host(1, false, Durability.SYNC))
                 .join();
         try (EmbeddedNode node = new EmbeddedNode(core, runtime::close)) {
             Store<String> store = node.store("notes", TestCluster.TEXT, Reconciler.siblings());

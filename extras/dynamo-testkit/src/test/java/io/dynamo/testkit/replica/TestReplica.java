@@ -1,25 +1,32 @@
 package io.dynamo.testkit.replica;
 
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.replica.OwnedKeys;
+import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.scripted.TestRuntime;
 import io.dynamo.testkit.scripted.TestTime;
+import java.util.List;
 
 /** Creates the replica of one lane without a node. */
-final class TestReplica {
+public final class TestReplica {
 
     private TestReplica() {}
 
-    static Replica on(TestEngine engine) {
+    public static Replica on(TestEngine engine) {
         TestRuntime runtime = new TestRuntime(new TestTime(), 1, 0);
-        IncarnationStore incarnations = new IncarnationStore(runtime, engine, new byte[16]);
-        incarnations.start(failure -> {});
-        Replica replica = new ReplicaContext(
-                        runtime, engine, incarnations, new ReplicaContext.Limits(1 << 20, true, 60_000))
-                .replica();
+        NodeServices node = NodeServices.of(
+                SettingsReader.read(DynamoConfig.empty()).require(List.of()),
+                runtime,
+                engine,
+                IncarnationStore.open(runtime, engine, new byte[16]).join());
+        Replica replica = new Replica(
+                node, OwnedKeys.ALL, RecordCache.forLanes(engine, 1 << 20, true).get(), actor -> "");
         replica.confineTo(new Lane(runtime, replica::commitStaged, failure -> {}));
         return replica;
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
-import io.dynamo.core.replica.WriteBuffer;
+import io.dynamo.core.metrics.WriteBuffer;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;

@@ -14,7 +14,6 @@ import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.node.NodeContext;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.Placement;
@@ -114,11 +113,7 @@ public final class TestCluster implements AutoCloseable {
                 SettingsReader.read(with(config.with("node.id", id), settings)).require(List.of());
         Transport transport = network.transport(id, FIRST_PORT + ids.indexOf(id));
         BoundTransport endpoint = new BoundTransport(transport);
-        return NodeCore.start(new NodeContext(
-                        read,
-                        new NodeContext.Host(runtime, true, 4),
-                        new NodeContext.Storage(engines.get(id), Durability.SYNC),
-                        endpoint))
+        return NodeCore.start(read, runtime, engines.get(id), endpoint, new NodeCore.Host(4, true, Durability.SYNC))
                 .thenApply(core -> {
                     running.put(id, new Running(new EmbeddedNode(core, transport::close), core, runtime, transport));
                     return core;

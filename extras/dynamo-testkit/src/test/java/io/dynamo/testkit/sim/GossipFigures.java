@@ -4,11 +4,10 @@ import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.datadir.IncarnationStore;
-import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StoredClusterState;
-import io.dynamo.core.events.EventSink;
-import io.dynamo.core.link.MembershipCallbacks;
-import io.dynamo.core.link.MembershipContext;
+import io.dynamo.core.link.Lanes;
+import io.dynamo.core.link.Links;
 import io.dynamo.core.membership.GossipingMember;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.peer.RoutingTable;
@@ -17,7 +16,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.WideClusters;
-import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.spi.Address;
@@ -32,13 +31,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Measures what members send each other about themselves (Dynamo §4.8), for {@code docs/performance.md}. All
  * members run, but only the membership of each. Rounds are counted in a second run, without heartbeats.
  */
-final class GossipFigures implements MembershipCallbacks.Lanes {
+final class GossipFigures implements Lanes {
 
     private static final int OWNERS = 10;
     private static final int PARTITIONS = 1_024;
@@ -70,7 +69,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         members.forEach(member -> directories.put(member.id(), new DirectoryId(random.nextLong(), random.nextLong())));
     }
 
-    private void startAll(Consumer<MembershipContext> open) {
+    private void startAll(BiConsumer<NodeServices, Links> open) {
         // Evenly, so that any fifth of a second has a fifth of the heartbeats.
         for (int i = 0; i < count; i++) {
             Member member = state.members().get(i);
@@ -92,7 +91,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
         }
     }
 
-    private void start(Member member, Consumer<MembershipContext> open) {
+    private void start(Member member, BiConsumer<NodeServices, Links> open) {
         NodeSettings settings = SimulatedSettings.of(
                 member.id(), List.of(new NodeSettings.Member(member.id(), member.address(), 1, "")), CALM);
         VirtualRuntime runtime = new VirtualRuntime(scheduler, member.id(), new VirtualClock(0, 0));
@@ -100,42 +99,21 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
                 VirtualStorageEngine.open(scheduler, runtime, new VirtualDisk(scheduler, member.id(), MEMORY));
         byte[] directory = directories.get(member.id()).bytes();
         KnownDirectories.store(engine, directories);
-        IncarnationStore incarnations = new IncarnationStore(runtime, engine, directory);
-        engine.write(
-                StoredClusterState.put(new WriteBatch(), state),
-                Durability.SYNC,
-                stored -> incarnations.start(started -> open.accept(new MembershipContext(
-                        settings,
-                        runtime,
-                        engine,
-                        network.transport(member.address(), runtime),
-                        new MembershipContext.Self(
-                                directory, runtime.random("session").nextLong() | 1, incarnations),
-                        callbacks(member.id(), runtime, engine)))));
+        engine.write(StoredClusterState.put(new WriteBatch(), state), Durability.SYNC, stored -> {
+            var unused = IncarnationStore.open(runtime, engine, directory)
+                    .thenAccept(incarnations -> open.accept(
+                            NodeServices.of(settings, runtime, engine, incarnations),
+                            new Links(network.transport(member.address(), runtime), settings, state)));
+        });
     }
 
-    private MembershipCallbacks callbacks(String id, VirtualRuntime runtime, StorageEngine engine) {
-        Lane control = new Lane(runtime, () -> {}, GossipFigures::fail);
-        return new MembershipCallbacks(
-                control::execute,
-                reason -> fail(new IllegalStateException(reason)),
-                new RecoveryState(runtime, engine),
-                (missing, done) -> done.run(),
-                () -> this,
-                new EventSink(id, runtime));
-    }
-
-    private static void fail(Throwable failure) {
-        throw new IllegalStateException(failure);
-    }
-
-    private void open(MembershipContext context) {
-        Membership membership = new Membership(context);
+    private void open(NodeServices services, Links links) {
+        Membership membership = new Membership(services, links, this, state);
         Transport.Receiver receiver = frame -> {
             Envelope envelope = MessageFrame.open(frame);
-            context.callbacks().control().accept(() -> membership.onMessage(envelope));
+            services.control().execute(() -> membership.onMessage(envelope));
         };
-        context.transport().start(receiver);
+        links.transport().start(receiver);
         membership.start(peer -> {}, () -> Handshake.Background.NONE, () -> false);
         nodes.add(membership);
     }
@@ -151,6 +129,11 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
 
     @Override
     public void settle(boolean drops, Runnable done) {
+        done.run();
+    }
+
+    @Override
+    public void removeStaleData(List<PurgeProgress> elsewhere, Runnable done) {
         done.run();
     }
 
@@ -180,7 +163,7 @@ final class GossipFigures implements MembershipCallbacks.Lanes {
     /** Tells one member several times of a replaced data directory. Gossip alone spreads that, with a round each second. */
     private void measureRounds() {
         List<GossipingMember> all = new ArrayList<>();
-        startAll(context -> all.add(new GossipingMember(context, state)));
+        startAll((services, links) -> all.add(new GossipingMember(services, links, this, state)));
         scheduler.runTo(60 * SECOND, () -> all.size() == count);
         long start = scheduler.nowNanos();
         for (int news = 1; news <= NEWS; news++) {

@@ -103,7 +103,7 @@ class RangeCopyTest extends GrowingCluster {
         cluster.runUntil(() -> !ranges.isEmpty(), LIMIT);
         cluster.run(SECOND);
         assertThat(inRanges() * 100_000L)
-                .isLessThan(cluster.core("b").context().settings().antiEntropy().bytesPerSecond() * 5 / 4);
+                .isLessThan(cluster.core("b").settings().antiEntropy().bytesPerSecond() * 5 / 4);
         awaitSettled();
         assertThat(ranges).allMatch(range -> range.entries().size() <= 2);
         assertThat(inRanges()).isEqualTo(recordsOn("b"));
@@ -146,7 +146,7 @@ class RangeCopyTest extends GrowingCluster {
             String first = lists().get(stored.partition()).substring(0, 1);
             WriteBatch loss =
                     new WriteBatch().delete(KeySpace.RECORDS, stored.bytes()).delete(KeySpace.MERKLE, stored.treeKey());
-            cluster.core(first).context().storage().engine().write(loss, Durability.SYNC, failure -> {});
+            cluster.core(first).engine().write(loss, Durability.SYNC, failure -> {});
         }
         // Nothing is repaired before the copying has begun.
         watch(message -> message instanceof LeafRequest && ranges.isEmpty());

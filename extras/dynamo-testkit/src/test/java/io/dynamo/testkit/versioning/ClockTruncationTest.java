@@ -10,23 +10,19 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
-import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
-import io.dynamo.core.replica.ReplicaContext;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.Durability;
+import io.dynamo.testkit.replica.TestReplica;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
-import io.dynamo.testkit.scripted.TestRuntime;
-import io.dynamo.testkit.scripted.TestTime;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -276,13 +272,7 @@ class ClockTruncationTest {
 
     @Test
     void storeWithoutTruncation_forgetsNothing_whateverArrives() {
-        TestRuntime runtime = new TestRuntime(new TestTime(), 1, 0);
-        TestEngine engine = new TestEngine();
-        IncarnationStore incarnations = new IncarnationStore(runtime, engine, new byte[16]);
-        incarnations.start(failure -> {});
-        Replica replica =
-                new ReplicaContext(runtime, engine, incarnations, new ReplicaContext.Limits(0, true, 60_000)).replica();
-        replica.confineTo(new Lane(runtime, replica::commitStaged, failure -> {}));
+        Replica replica = TestReplica.on(new TestEngine());
         CausalContext seen = CausalContext.of(List.of(new Dot(new Actor(1, 2, 3), 4)), List.of());
         VersionSet incoming = VersionSet.of(seen, List.of());
         RecordPolicy off = new RecordPolicy(Durability.SYNC, false);

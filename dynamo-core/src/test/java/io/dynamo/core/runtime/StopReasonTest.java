@@ -1,4 +1,4 @@
-package io.dynamo.core.node;
+package io.dynamo.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +19,6 @@ class StopReasonTest {
         };
         StopReason reason = new StopReason("a");
         assertThatThrownBy(() -> reason.broken(full)).isSameAs(full);
-        assertThat(reason.get()).startsWith(NodeCore.BROKEN).contains("lacked memory");
+        assertThat(reason.get()).startsWith(StopReason.BROKEN).contains("lacked memory");
     }
 }

@@ -1,11 +1,14 @@
-package io.dynamo.core.node;
+package io.dynamo.core.runtime;
 
 import io.dynamo.core.ring.ClusterState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Remembers why a node has stopped serving. Thread: any. */
-final class StopReason {
+public final class StopReason {
+
+    /** The start of the reason of a node that stopped because of a defect. */
+    public static final String BROKEN = "a broken invariant";
 
     private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
 
@@ -18,17 +21,17 @@ final class StopReason {
     }
 
     /** Returns the first reason; empty while the node serves. */
-    String get() {
+    public String get() {
         return reason.isEmpty() && isBroken
-                ? NodeCore.BROKEN + ": the JVM lacked memory or stack for a task, and to say more"
+                ? BROKEN + ": the JVM lacked memory or stack for a task, and to say more"
                 : reason;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return !isBroken && reason.isEmpty();
     }
 
-    void set(String why) {
+    public void set(String why) {
         if (reason.isEmpty()) {
             reason = why;
             if (why.startsWith(ClusterState.REMOVED)) {
@@ -44,11 +47,11 @@ final class StopReason {
      *
      * @param cause the exception, or the error of a JVM without memory or stack
      */
-    void broken(Throwable cause) {
+    public void broken(Throwable cause) {
         // Before anything else, as with a full heap everything else may fail: even the first use of a text constant.
         isBroken = true;
         if (reason.isEmpty()) {
-            reason = NodeCore.BROKEN + ": " + cause;
+            reason = BROKEN + ": " + cause;
         }
         if (cause instanceof VirtualMachineError) {
             LOG.error("node {}: stopped, as the JVM lacked memory or stack for a task: restart the node", node, cause);

@@ -1,4 +1,4 @@
-package io.dynamo.core.replica;
+package io.dynamo.core.metrics;
 
 import io.dynamo.spi.StorageException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits how many writes of a node are acknowledged before the storage engine has them (Dynamo §6.1). The records
- * themselves are in {@link UncommittedRecords}.
+ * themselves are in {@code UncommittedRecords}.
  *
  * <p>Thread: any.
  */
@@ -21,10 +21,8 @@ public final class WriteBuffer {
     private final AtomicInteger most = new AtomicInteger();
     private final LongAdder lost = new LongAdder();
 
-    public WriteBuffer() {}
-
     /** Counts one more write; returns false if the maximum is reached. */
-    boolean take(int max) {
+    public boolean take(int max) {
         int before;
         do {
             before = waiting.get();
@@ -37,7 +35,7 @@ public final class WriteBuffer {
     }
 
     /** Subtracts writes whose commit has ended; {@code failure} is null if it succeeded. */
-    void end(int objects, @Nullable StorageException failure) {
+    public void end(int objects, @Nullable StorageException failure) {
         waiting.addAndGet(-objects);
         if (failure != null) {
             lost.add(objects);

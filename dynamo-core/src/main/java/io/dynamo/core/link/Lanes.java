@@ -1,0 +1,36 @@
+package io.dynamo.core.link;
+
+import io.dynamo.core.datadir.PurgeProgress;
+import io.dynamo.core.peer.RoutingTable;
+import java.util.BitSet;
+import java.util.List;
+
+/** The lanes of this node, as far as membership directs them. Thread: any. */
+public interface Lanes {
+
+    /**
+     * Makes all lanes use a routing table.
+     *
+     * @param done called when all lanes use it, and everything that was stored before is in the engine
+     */
+    void follow(RoutingTable table, Runnable done);
+
+    /** Sets the partitions of which this node is a current or next owner. */
+    void own(BitSet owned);
+
+    /**
+     * Copies the partitions that this node has gained, while it serves.
+     *
+     * @param drops whether to delete the records of partitions that it does not own
+     * @param done called when these are deleted
+     */
+    void settle(boolean drops, Runnable done);
+
+    /**
+     * Deletes the records that other replicas may have purged since this node's old copy of its directory was made.
+     *
+     * @param elsewhere the purge progress of another member, for the partitions in which this disk is behind
+     * @param done called at the end, whether it succeeded or not
+     */
+    void removeStaleData(List<PurgeProgress> elsewhere, Runnable done);
+}

@@ -1,0 +1,72 @@
+package io.dynamo.core.peer;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.events.EventSink;
+import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.replica.Replica;
+import io.dynamo.core.replica.StorePolicy;
+import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.spi.NodeRuntime;
+import io.dynamo.spi.StorageEngine;
+import java.util.function.Function;
+
+/**
+ * The services that one lane needs to work with the other replicas of its keys: for client requests, hinted handoff,
+ * anti-entropy and tombstone removal. Confined to the lane.
+ *
+ * @param self this node, as it appears in preference lists
+ * @param owners finds the owners of a key in the lane's routing table
+ * @param replica the lane's records
+ * @param policies returns the policy of a store by its name
+ */
+public record LaneServices(
+        NodeServices node,
+        Peer self,
+        ReplicaLookup owners,
+        Replica replica,
+        PendingRequests requests,
+        Function<String, StorePolicy> policies) {
+
+    public Lane lane() {
+        return requests.lane();
+    }
+
+    public RoutingTable routing() {
+        return owners.routing();
+    }
+
+    public StorePolicy policy(String store) {
+        return policies.apply(store);
+    }
+
+    /** Returns whether this node may lack data of a store, so that it rejects reads of a partition. */
+    public boolean isRecovering(String store, int partition) {
+        return owners.isRecovering(recovery(), store, partition);
+    }
+
+    public NodeSettings settings() {
+        return node.settings();
+    }
+
+    public NodeRuntime runtime() {
+        return node.runtime();
+    }
+
+    public StorageEngine engine() {
+        return node.engine();
+    }
+
+    public RecoveryState recovery() {
+        return node.recovery();
+    }
+
+    public NodeStats stats() {
+        return node.stats();
+    }
+
+    public EventSink events() {
+        return node.events();
+    }
+}

@@ -1,0 +1,63 @@
+package io.dynamo.core.runtime;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.events.EventSink;
+import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.spi.NodeRuntime;
+import io.dynamo.spi.StorageEngine;
+import java.util.BitSet;
+
+/**
+ * The services that all parts of a node share. Thread: any.
+ *
+ * @param control the lane of membership: handshakes, gossip and changes of the cluster state
+ */
+public record NodeServices(
+        NodeSettings settings,
+        NodeRuntime runtime,
+        StorageEngine engine,
+        IncarnationStore incarnations,
+        RecoveryState recovery,
+        NodeStats stats,
+        EventSink events,
+        StopReason stopReason,
+        Lane control) {
+
+    /**
+     * Creates the services of a node.
+     *
+     * @throws io.dynamo.spi.StorageException if the recovery state cannot be read
+     */
+    public static NodeServices of(
+            NodeSettings settings, NodeRuntime runtime, StorageEngine engine, IncarnationStore incarnations) {
+        StopReason stopReason = new StopReason(settings.nodeId());
+        return new NodeServices(
+                settings,
+                runtime,
+                engine,
+                incarnations,
+                new RecoveryState(runtime, engine),
+                new NodeStats(),
+                new EventSink(settings.nodeId(), runtime),
+                stopReason,
+                new Lane(runtime, () -> {}, stopReason::broken));
+    }
+
+    /** Returns the id of this node. */
+    public String id() {
+        return settings.nodeId();
+    }
+
+    /** Returns the number of partitions of the ring: Q (Dynamo §6.2). */
+    public int partitions() {
+        return settings.cluster().partitions();
+    }
+
+    /** Returns the partitions that this node owns in a cluster state, for at least one store. */
+    public BitSet ownedIn(ClusterState state) {
+        return state.ownedBy(id(), settings::replicasMax);
+    }
+}
