@@ -1,6 +1,8 @@
 package io.dynamo.core.change;
 
 import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
@@ -13,9 +15,7 @@ import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
-import io.dynamo.spi.WriteBatch;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
@@ -37,6 +37,7 @@ public final class ClusterStates {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
 
     private final NodeServices services;
+    private final MetaStore meta;
     private final Links all;
     private final Lanes lanes;
     private final Map<String, PeerLink> links;
@@ -58,13 +59,14 @@ public final class ClusterStates {
      */
     public ClusterStates(NodeServices services, Links all, Lanes lanes, ClusterState stored, Consumer<String> admit) {
         this.services = services;
+        this.meta = services.meta();
         this.all = all;
         this.lanes = lanes;
         this.links = all.byId();
         this.paxos = new Paxos(services, links);
         this.admit = admit;
         this.proposer = new Proposer(services, this);
-        this.wasRemoved = StoredClusterState.isRemoved(services.engine());
+        this.wasRemoved = meta.contains(MetaKey.REMOVED);
         this.present = withStores(stored);
         this.latest = present;
     }
@@ -223,12 +225,14 @@ public final class ClusterStates {
         String self = services.id();
         // Stored first: it must never pass for an owner that has its data.
         if (state.beganWith(self) && services.recovery().markUnknown()) {
-            write(StoredClusterState.returning(new WriteBatch()), Durability.SYNC, failure -> {
-                if (failure == null && isAlone()) {
+            Runnable rejoin = () -> {
+                if (isAlone()) {
                     LOG.warn("node {}: has lost its data and has no seeds: returns to its cluster, {}", self, state);
                     follow(state, toldBy);
                 }
-            });
+            };
+            // If the write fails, the leader's next message starts it again.
+            meta.sync(StoredClusterState.returning(), rejoin, failure -> {});
         }
     }
 
@@ -240,7 +244,7 @@ public final class ClusterStates {
         if (!latest.present().contains(id)) {
             removed();
             // After a restart it may find nobody who tells it again.
-            write(StoredClusterState.removed(new WriteBatch()), Durability.SYNC, failure -> isBusy = failure == null);
+            meta.sync(MetaKey.REMOVED.put(new byte[0]), () -> {}, failure -> isBusy = false);
             return;
         }
         ClusterState next = latest;
@@ -254,35 +258,22 @@ public final class ClusterStates {
             return;
         }
         isBusy = true;
-        write(StoredClusterState.put(new WriteBatch(), next), Durability.SYNC, failure -> {
-            if (failure == null) {
-                MembershipRoutingTable table = all.prepare(next);
-                next.members().forEach(member -> admit.accept(member.id()));
-                lanes.follow(table, () -> services.control().execute(() -> use(next, table)));
-            } else {
-                isBusy = false;
-                LOG.warn("node {}: cannot store {}, will try again: {}", id, next, failure.getMessage());
-            }
+        meta.sync(StoredClusterState.put(next), () -> moveLanes(next), failure -> {
+            isBusy = false;
+            LOG.warn("node {}: cannot store {}, will try again: {}", id, next, failure.getMessage());
         });
+    }
+
+    private void moveLanes(ClusterState next) {
+        MembershipRoutingTable table = all.prepare(next);
+        next.members().forEach(member -> admit.accept(member.id()));
+        lanes.follow(table, () -> services.control().execute(() -> use(next, table)));
     }
 
     /** Stops this node for good: it follows no later state. */
     private void removed() {
         isBusy = true;
         services.stopReason().set(ClusterState.removed(services.id()));
-    }
-
-    private interface Written {
-        void written(@Nullable StorageException failure);
-    }
-
-    private void write(WriteBatch batch, Durability durability, Written done) {
-        try {
-            services.engine()
-                    .write(batch, durability, failure -> services.control().execute(() -> done.written(failure)));
-        } catch (StorageException e) {
-            done.written(e);
-        }
     }
 
     private void use(ClusterState next, MembershipRoutingTable table) {
@@ -323,14 +314,14 @@ public final class ClusterStates {
                     isBusy = false;
                     if (drops) {
                         // If this is lost, the next start looks once more.
-                        write(StoredClusterState.clean(new WriteBatch(), number), Durability.BUFFERED, failure -> {});
+                        meta.buffer(StoredClusterState.clean(number), failure -> {});
                     }
                 }));
     }
 
     private boolean isClean(long number) {
         try {
-            return StoredClusterState.isClean(services.engine(), number);
+            return StoredClusterState.isClean(meta, number);
         } catch (StorageException e) {
             // To look once more does no harm.
             return false;

@@ -1,5 +1,6 @@
 package io.dynamo.core.change;
 
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
@@ -7,12 +8,8 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.Message;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
-import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +37,6 @@ import org.slf4j.LoggerFactory;
 final class Paxos {
 
     private static final Logger LOG = LoggerFactory.getLogger(Paxos.class);
-    private static final byte[] KEY = "vote".getBytes(StandardCharsets.UTF_8);
     private static final byte[] NOTHING = {};
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -112,7 +108,7 @@ final class Paxos {
     Paxos(NodeServices services, Map<String, PeerLink> links) {
         this.services = services;
         this.links = links;
-        this.vote = Vote.parse(services.engine().get(KeySpace.META, KEY));
+        this.vote = Vote.parse(services.meta().get(MetaKey.VOTE));
         this.highestRound = vote.promised();
         this.lastBallotNanos = services.runtime().nanoTime();
     }
@@ -211,25 +207,7 @@ final class Paxos {
                 ballot.round(),
                 known.acceptedRound(),
                 known.accepted());
-        write(next, () -> answer.accept(granted));
-    }
-
-    private void write(Vote next, Runnable written) {
-        try {
-            services.engine()
-                    .write(
-                            new WriteBatch().put(KeySpace.META, KEY, next.bytes()),
-                            Durability.SYNC,
-                            failure -> services.control().execute(() -> {
-                                if (failure == null) {
-                                    written.run();
-                                } else {
-                                    logNotStored(failure);
-                                }
-                            }));
-        } catch (StorageException e) {
-            logNotStored(e);
-        }
+        services.meta().sync(MetaKey.VOTE.put(next.bytes()), () -> answer.accept(granted), this::logNotStored);
     }
 
     private void logNotStored(StorageException failure) {

@@ -2,14 +2,11 @@ package io.dynamo.core.datadir;
 
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.KnownIncarnations;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncarnationStore {
 
-    private static final byte[] KEY = "incarnation".getBytes(StandardCharsets.UTF_8);
     private static final int VALUE_BYTES = 2 * Long.BYTES;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeRuntime runtime;
     private final StorageEngine engine;
+    private final MetaStore meta;
     private final byte[] directory;
     private final RandomGenerator random;
     private final KnownIncarnations runs = new KnownIncarnations();
@@ -46,6 +43,7 @@ public final class IncarnationStore {
     private IncarnationStore(NodeRuntime runtime, StorageEngine engine, byte[] directory) {
         this.runtime = runtime;
         this.engine = engine;
+        this.meta = new MetaStore(engine);
         this.directory = directory.clone();
         this.random = runtime.random("incarnation");
     }
@@ -60,22 +58,12 @@ public final class IncarnationStore {
             NodeRuntime runtime, StorageEngine engine, byte[] directory) {
         IncarnationStore store = new IncarnationStore(runtime, engine, directory);
         CompletableFuture<IncarnationStore> opened = new CompletableFuture<>();
-        store.start(failure -> {
-            if (failure == null) {
-                opened.complete(store);
-            } else {
-                opened.completeExceptionally(failure);
-            }
-        });
+        store.start(() -> opened.complete(store), opened::completeExceptionally);
         return opened;
     }
 
-    /**
-     * Draws a new incarnation and makes it durable.
-     *
-     * @param done receives null or the failure
-     */
-    private void start(Consumer<@Nullable StorageException> done) {
+    /** Draws a new incarnation and makes it durable. */
+    private void start(Runnable started, Consumer<StorageException> failed) {
         try {
             long last = lastStart();
             // Later than all earlier incarnations of this directory, even if the wall clock went back.
@@ -90,22 +78,21 @@ public final class IncarnationStore {
                     .putLong(fresh.high())
                     .putLong(fresh.low())
                     .array();
-            engine.write(batch.put(KeySpace.META, KEY, value), Durability.SYNC, failure -> {
-                if (failure == null) {
-                    startedMillis = fresh.startedMillis();
-                    runs.heard(directory, fresh.startedMillis());
-                    current.set(fresh);
-                    problem = "";
-                }
-                done.accept(failure);
-            });
+            Runnable stored = () -> {
+                startedMillis = fresh.startedMillis();
+                runs.heard(directory, fresh.startedMillis());
+                current.set(fresh);
+                problem = "";
+                started.run();
+            };
+            meta.sync(MetaKey.INCARNATION.put(batch, value), stored, failed);
         } catch (StorageException e) {
-            done.accept(e);
+            failed.accept(e);
         }
     }
 
     private long lastStart() {
-        byte[] stored = engine.get(KeySpace.META, KEY);
+        byte[] stored = meta.get(MetaKey.INCARNATION);
         return stored == null
                 ? startedMillis
                 : Math.max(startedMillis, StartupCheckpoint.startedMillis(stored, directory));
@@ -158,19 +145,19 @@ public final class IncarnationStore {
     }
 
     private void retryLater() {
-        runtime.schedule(
-                RETRY_NANOS,
-                () -> start(failure -> {
-                    if (failure == null) {
-                        renewing.set(false);
-                        // Another commit failed before renewing was reset, so its caller did not schedule a retry.
-                        if (current.get() == null && renewing.compareAndSet(false, true)) {
-                            retryLater();
-                        }
-                    } else {
-                        problem = String.valueOf(failure.getMessage());
-                        retryLater();
-                    }
-                }));
+        runtime.schedule(RETRY_NANOS, () -> start(this::renewed, this::notRenewed));
+    }
+
+    private void renewed() {
+        renewing.set(false);
+        // Another commit failed before renewing was reset, so its caller did not schedule a retry.
+        if (current.get() == null && renewing.compareAndSet(false, true)) {
+            retryLater();
+        }
+    }
+
+    private void notRenewed(StorageException failure) {
+        problem = String.valueOf(failure.getMessage());
+        retryLater();
     }
 }

@@ -2,8 +2,6 @@ package io.dynamo.core.datadir;
 
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.ring.Ring;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -24,18 +22,12 @@ import java.util.random.RandomGenerator;
  */
 public final class NodeIdentity {
 
-    private static final byte[] KEY = "identity".getBytes(StandardCharsets.UTF_8);
     private static final String DIRECTORY = "directory";
     private static final String FORMAT = "format";
     /** Rises with every change of what is stored, including the digest function. No other format is read. */
     private static final String CURRENT_FORMAT = "1";
 
     private NodeIdentity() {}
-
-    /** Reads the identity, to check that the storage responds. */
-    public static void touch(StorageEngine engine) {
-        engine.get(KeySpace.META, KEY);
-    }
 
     /**
      * Reads the identity, or writes it on first use. If the storage engine has lost synced data, also stores that
@@ -60,7 +52,7 @@ public final class NodeIdentity {
         wanted.put("node.id", settings.nodeId());
         wanted.put("ring.hash", Ring.HASH);
         try {
-            byte[] stored = engine.get(KeySpace.META, KEY);
+            byte[] stored = new MetaStore(engine).get(MetaKey.IDENTITY);
             if (stored != null) {
                 return compare(engine, settings, parse(stored), wanted);
             }
@@ -83,19 +75,11 @@ public final class NodeIdentity {
     }
 
     private static WriteBatch put(Map<String, String> identity) {
-        return new WriteBatch().put(KeySpace.META, KEY, format(identity).getBytes(StandardCharsets.UTF_8));
+        return MetaKey.IDENTITY.put(format(identity).getBytes(StandardCharsets.UTF_8));
     }
 
     private static CompletableFuture<byte[]> write(StorageEngine engine, WriteBatch batch, byte[] directory) {
-        CompletableFuture<byte[]> claimed = new CompletableFuture<>();
-        engine.write(batch, Durability.SYNC, failure -> {
-            if (failure == null) {
-                claimed.complete(directory);
-            } else {
-                claimed.completeExceptionally(failure);
-            }
-        });
-        return claimed;
+        return new MetaStore(engine).sync(batch).thenApply(stored -> directory);
     }
 
     private static CompletableFuture<byte[]> compare(

@@ -1,11 +1,7 @@
 package io.dynamo.core.datadir;
 
-import io.dynamo.core.ring.StoredKey;
-import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +19,14 @@ import java.util.TreeMap;
  */
 public record PurgeProgress(int partition, long voted, long untilMillis, long ordered) {
 
-    private static final String EPOCH = "epoch/";
-    private static final String ORDER = "order/";
-
     /**
      * Reads the progress of all partitions in which anything was purged.
      *
      * @throws io.dynamo.spi.StorageException if the storage cannot be read
      */
-    public static List<PurgeProgress> stored(StorageEngine engine) {
-        Map<Integer, ByteBuffer> voted = read(engine, EPOCH);
-        Map<Integer, ByteBuffer> ordered = read(engine, ORDER);
+    public static List<PurgeProgress> stored(MetaStore meta) {
+        Map<Integer, ByteBuffer> voted = read(meta, MetaKey.PURGE_VOTED);
+        Map<Integer, ByteBuffer> ordered = read(meta, MetaKey.PURGE_ORDERED);
         List<PurgeProgress> all = new ArrayList<>();
         voted.forEach((partition, in) -> {
             ByteBuffer order = ordered.get(partition);
@@ -44,39 +37,28 @@ public record PurgeProgress(int partition, long voted, long untilMillis, long or
         return all;
     }
 
-    private static Map<Integer, ByteBuffer> read(StorageEngine engine, String what) {
-        byte[] from = what.getBytes(StandardCharsets.UTF_8);
+    private static Map<Integer, ByteBuffer> read(MetaStore meta, MetaKey key) {
         Map<Integer, ByteBuffer> values = new TreeMap<>();
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, from, StoredKey.endOf(from))) {
-            while (scan.hasNext()) {
-                Map.Entry<byte[], byte[]> entry = scan.next();
-                String name = new String(entry.getKey(), StandardCharsets.UTF_8);
-                values.put(Integer.parseInt(name.substring(what.length())), ByteBuffer.wrap(entry.getValue()));
-            }
-        }
+        meta.getAll(key).forEach((partition, value) -> values.put(Integer.valueOf(partition), ByteBuffer.wrap(value)));
         return values;
-    }
-
-    private static byte[] name(String what, int partition) {
-        return (what + partition).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Stores the number of a round that is being answered. */
     public static void voted(int partition, long epoch, long untilMillis, WriteBatch batch) {
-        batch.put(
-                KeySpace.META,
-                name(EPOCH, partition),
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(epoch)
-                        .putLong(untilMillis)
-                        .array());
+        MetaKey.PURGE_VOTED
+                .of(partition)
+                .put(
+                        batch,
+                        ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(epoch)
+                                .putLong(untilMillis)
+                                .array());
     }
 
     /** Stores the number of a round whose commit is being carried out. */
     public static void ordered(int partition, long epoch, WriteBatch batch) {
-        batch.put(
-                KeySpace.META,
-                name(ORDER, partition),
-                ByteBuffer.allocate(Long.BYTES).putLong(0, epoch).array());
+        MetaKey.PURGE_ORDERED
+                .of(partition)
+                .put(batch, ByteBuffer.allocate(Long.BYTES).putLong(0, epoch).array());
     }
 }

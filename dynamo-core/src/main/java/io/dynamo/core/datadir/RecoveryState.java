@@ -1,21 +1,15 @@
 package io.dynamo.core.datadir;
 
-import io.dynamo.core.ring.StoredKey;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class RecoveryState {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryState.class);
-    // A key on disk, so it keeps its old name.
-    private static final byte[] KEY = "behind".getBytes(StandardCharsets.UTF_8);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What is known about a data directory. The numbers are those on disk. */
@@ -111,7 +103,7 @@ public final class RecoveryState {
     }
 
     private final NodeRuntime runtime;
-    private final StorageEngine engine;
+    private final MetaStore meta;
     // The state that reads depend on: a partition counts as recovered only when that is on disk.
     private volatile Progress shown;
     private final AtomicReference<Progress> reached;
@@ -130,21 +122,12 @@ public final class RecoveryState {
      */
     public RecoveryState(NodeRuntime runtime, StorageEngine engine) {
         this.runtime = runtime;
-        this.engine = engine;
-        Progress stored = stored(engine);
+        this.meta = new MetaStore(engine);
+        byte[] bytes = meta.getAll(MetaKey.RECOVERY).get("");
+        Progress stored = bytes == null ? new Progress(State.FIRST_START, new BitSet()) : Progress.parse(bytes);
         this.shown = stored;
         this.wasRolledBack = stored.state() == State.ROLLED_BACK;
         this.reached = new AtomicReference<>(stored);
-    }
-
-    private static Progress stored(StorageEngine engine) {
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, KEY, StoredKey.after(KEY))) {
-            if (scan.hasNext()) {
-                Map.Entry<byte[], byte[]> entry = scan.next();
-                return Progress.parse(entry.getValue());
-            }
-        }
-        return new Progress(State.FIRST_START, new BitSet());
     }
 
     /**
@@ -157,7 +140,7 @@ public final class RecoveryState {
 
     /** Does the same for a node that joins the cluster, and has to copy the partitions that it is to own. */
     public static WriteBatch putUnknown(WriteBatch batch, BitSet gained) {
-        return batch.put(KeySpace.META, KEY, new Progress(State.UNKNOWN, gained).bytes());
+        return MetaKey.RECOVERY.put(batch, new Progress(State.UNKNOWN, gained).bytes());
     }
 
     private Progress reached() {
@@ -253,7 +236,7 @@ public final class RecoveryState {
             return batch;
         }
         shown = first;
-        return batch.put(KeySpace.META, KEY, first.bytes());
+        return MetaKey.RECOVERY.put(batch, first.bytes());
     }
 
     /**
@@ -348,15 +331,11 @@ public final class RecoveryState {
     }
 
     /**
-     * Adds the state {@link State#ROLLED_BACK} to a batch, before the node starts. Otherwise, after a crash, the
-     * directory would pass for a complete one.
-     *
-     * @param batch the batch
-     * @param partitions the partitions that the node owns
-     * @return the batch
+     * Returns a batch that stores {@link State#ROLLED_BACK} for the owned partitions, before the node starts. Otherwise,
+     * after a crash, the directory would pass for a complete one.
      */
-    public static WriteBatch putRolledBack(WriteBatch batch, BitSet partitions) {
-        return batch.put(KeySpace.META, KEY, new Progress(State.ROLLED_BACK, partitions).bytes());
+    static WriteBatch putRolledBack(BitSet owned) {
+        return MetaKey.RECOVERY.put(new Progress(State.ROLLED_BACK, owned).bytes());
     }
 
     /**
@@ -382,25 +361,18 @@ public final class RecoveryState {
             return;
         }
         Progress next = reached();
-        try {
-            engine.write(
-                    new WriteBatch().put(KeySpace.META, KEY, next.bytes()),
-                    Durability.SYNC,
-                    failure -> written(next, failure));
-        } catch (StorageException e) {
-            written(next, e);
-        }
+        meta.sync(MetaKey.RECOVERY.put(next.bytes()), () -> written(next), this::retryLater);
     }
 
-    private void written(Progress progress, @Nullable StorageException failure) {
-        if (failure != null) {
-            LOG.warn("cannot store the progress of recovery, will retry in 1 s: {}", failure.getMessage());
-            runtime.schedule(RETRY_NANOS, () -> {
-                isWriting.set(false);
-                write();
-            });
-            return;
-        }
+    private void retryLater(StorageException failure) {
+        LOG.warn("cannot store the progress of recovery, will retry in 1 s: {}", failure.getMessage());
+        runtime.schedule(RETRY_NANOS, () -> {
+            isWriting.set(false);
+            write();
+        });
+    }
+
+    private void written(Progress progress) {
         boolean isLatest = reached() == progress;
         if (isStored || isLatest) {
             shown = progress;

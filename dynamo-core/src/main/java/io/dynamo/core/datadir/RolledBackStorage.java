@@ -1,10 +1,9 @@
 package io.dynamo.core.datadir;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
-import io.dynamo.spi.WriteBatch;
+import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,8 @@ final class RolledBackStorage {
         if (found.isEmpty()) {
             return CompletableFuture.completedFuture(directory);
         }
-        if (StoredClusterState.read(engine, settings).present().size() == 1) {
+        MetaStore meta = new MetaStore(engine);
+        if (StoredClusterState.read(meta, settings).present().size() == 1) {
             return CompletableFuture.failedFuture(new StorageException(
                     found + "; there is no other member to copy it from: restore the missing files or a backup", null));
         }
@@ -34,20 +34,10 @@ final class RolledBackStorage {
                         + " partitions are rejected",
                 settings.nodeId(),
                 found);
-        CompletableFuture<byte[]> stored = new CompletableFuture<>();
-        engine.write(
-                RecoveryState.putRolledBack(
-                        new WriteBatch(),
-                        StoredClusterState.read(engine, settings).ownedBy(settings.nodeId(), settings::replicasMax)),
-                Durability.SYNC,
-                failure -> {
-                    if (failure == null) {
-                        engine.acknowledgeRollback();
-                        stored.complete(directory);
-                    } else {
-                        stored.completeExceptionally(failure);
-                    }
-                });
-        return stored;
+        BitSet owned = StoredClusterState.read(meta, settings).ownedBy(settings.nodeId(), settings::replicasMax);
+        return meta.sync(RecoveryState.putRolledBack(owned)).thenApply(stored -> {
+            engine.acknowledgeRollback();
+            return directory;
+        });
     }
 }

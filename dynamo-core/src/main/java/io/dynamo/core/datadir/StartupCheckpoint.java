@@ -2,11 +2,9 @@ package io.dynamo.core.datadir;
 
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Incarnation;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Describes the state of the data directory when the process started. A member that has seen a later state of the
@@ -27,7 +25,6 @@ public record StartupCheckpoint(
     /** No checkpoint: not read yet, or acknowledged by all members. */
     public static final StartupCheckpoint NOTHING = new StartupCheckpoint(0, 0, 0, 0, 0);
 
-    private static final byte[] KEY = "found".getBytes(StandardCharsets.UTF_8);
     private static final int BYTES = 3 * Long.BYTES;
 
     /**
@@ -36,7 +33,7 @@ public record StartupCheckpoint(
      * @throws io.dynamo.spi.StorageException if the storage cannot be read
      */
     static StartupCheckpoint of(StorageEngine engine, long lastStartedMillis) {
-        byte[] untold = engine.get(KeySpace.META, KEY);
+        byte[] untold = new MetaStore(engine).get(MetaKey.CHECKPOINT);
         if (untold == null) {
             return new StartupCheckpoint(lastStartedMillis, engine.durableSequence(), 0, 0, 0);
         }
@@ -57,9 +54,8 @@ public record StartupCheckpoint(
         ByteBuffer out = ByteBuffer.allocate(BYTES);
         return sinceMillis != 0
                 ? batch
-                : batch.put(
-                        KeySpace.META,
-                        KEY,
+                : MetaKey.CHECKPOINT.put(
+                        batch,
                         out.putLong(startedMillis)
                                 .putLong(commits)
                                 .putLong(ownStartMillis)
@@ -68,6 +64,6 @@ public record StartupCheckpoint(
 
     /** Deletes the stored checkpoint, after all members have acknowledged it. */
     public static WriteBatch told(WriteBatch batch) {
-        return batch.delete(KeySpace.META, KEY);
+        return MetaKey.CHECKPOINT.delete(batch);
     }
 }

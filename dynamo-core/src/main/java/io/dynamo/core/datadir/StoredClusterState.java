@@ -5,12 +5,9 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
-import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -19,11 +16,8 @@ import java.util.List;
  */
 public final class StoredClusterState {
 
-    private static final byte[] KEY = "cluster-state".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] CLEAN = "clean-since-state".getBytes(StandardCharsets.UTF_8);
     // Stands there instead of the number of a state.
     private static final long RETURNING = -1;
-    private static final byte[] REMOVED = "removed".getBytes(StandardCharsets.UTF_8);
 
     private StoredClusterState() {}
 
@@ -33,8 +27,8 @@ public final class StoredClusterState {
      * @return the stored one, or the first one
      * @throws StorageException if it cannot be read
      */
-    public static ClusterState read(StorageEngine engine, NodeSettings settings) {
-        byte[] bytes = engine.get(KeySpace.META, KEY);
+    public static ClusterState read(MetaStore meta, NodeSettings settings) {
+        byte[] bytes = meta.get(MetaKey.CLUSTER_STATE);
         try {
             return bytes == null ? first(settings) : ClusterStateCodec.decode(bytes);
         } catch (IllegalArgumentException e) {
@@ -42,43 +36,26 @@ public final class StoredClusterState {
         }
     }
 
-    /** Returns whether members have changed since the first state. */
-    public static boolean isThere(StorageEngine engine) {
-        return engine.get(KeySpace.META, KEY) != null;
-    }
-
     /** Returns whether this node has deleted what it stored of keys that it does not own in the state with this number. */
-    public static boolean isClean(StorageEngine engine, long number) {
-        byte[] since = engine.get(KeySpace.META, CLEAN);
+    public static boolean isClean(MetaStore meta, long number) {
+        byte[] since = meta.get(MetaKey.CLEAN_SINCE);
         return since != null && ByteBuffer.wrap(since).getLong() == number;
     }
 
-    /** Notes that it has. */
-    public static WriteBatch clean(WriteBatch batch, long number) {
-        return batch.put(
-                KeySpace.META,
-                CLEAN,
+    /** Returns a batch that records that unowned data was deleted in the state with this number. */
+    public static WriteBatch clean(long number) {
+        return MetaKey.CLEAN_SINCE.put(
                 ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
     /** Returns whether this node has returned to its cluster, and may have records that nobody else has. */
-    public static boolean isReturning(StorageEngine engine) {
-        return isClean(engine, RETURNING);
+    public static boolean isReturning(MetaStore meta) {
+        return isClean(meta, RETURNING);
     }
 
-    /** Notes that it returns. It ends when it has deleted what it does not own. */
-    public static WriteBatch returning(WriteBatch batch) {
-        return clean(batch, RETURNING);
-    }
-
-    /** Returns whether this node was told that it is no member any more. */
-    public static boolean isRemoved(StorageEngine engine) {
-        return engine.get(KeySpace.META, REMOVED) != null;
-    }
-
-    /** Notes that it was. */
-    public static WriteBatch removed(WriteBatch batch) {
-        return batch.put(KeySpace.META, REMOVED, new byte[0]);
+    /** Returns a batch that records that this node is returning, until it has deleted its unowned data. */
+    public static WriteBatch returning() {
+        return clean(RETURNING);
     }
 
     private static ClusterState first(NodeSettings settings) {
@@ -89,8 +66,8 @@ public final class StoredClusterState {
                 members, settings.cluster().partitions(), settings.store("").n());
     }
 
-    /** Adds the state to a batch. */
-    public static WriteBatch put(WriteBatch batch, ClusterState state) {
-        return batch.put(KeySpace.META, KEY, ClusterStateCodec.encode(state));
+    /** Returns a batch that stores a state. */
+    public static WriteBatch put(ClusterState state) {
+        return MetaKey.CLUSTER_STATE.put(ClusterStateCodec.encode(state));
     }
 }

@@ -54,12 +54,13 @@ final class StoredPlacement {
         List<String> differences = new ArrayList<>();
         Map<String, String> stored = new TreeMap<>(identity);
         Map<String, String> wanted = of(settings);
+        MetaStore meta = new MetaStore(engine);
         for (StoreQuorum changed :
-                StoredClusterState.read(engine, settings).latest().quorums()) {
+                StoredClusterState.read(meta, settings).latest().quorums()) {
             stored.put(Quorums.settingOfN(changed.store()), Integer.toString(changed.n()));
             wanted.put(Quorums.settingOfN(changed.store()), Integer.toString(changed.n()));
         }
-        for (String name : StoredClusterState.isThere(engine) ? List.of(N) : List.of(MEMBERS, N)) {
+        for (String name : meta.contains(MetaKey.CLUSTER_STATE) ? List.of(N) : List.of(MEMBERS, N)) {
             compare(name, wanted.get(name), stored.get(name), differences);
         }
         SortedSet<String> stores = new TreeSet<>(stored.keySet());

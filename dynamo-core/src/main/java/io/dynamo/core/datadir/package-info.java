@@ -19,7 +19,7 @@
  * or by a higher purge number of another owner ({@link io.dynamo.core.datadir.PurgeProgress}). In the last case,
  * records that the other replicas may have purged are deleted first. Reasons: ADR 0024, ADR 0033.
  *
- * <p>Start with {@link io.dynamo.core.datadir.RecoveryState}. May use {@code config}, {@code merkle}, {@code ring} and
+ * <p>Start with {@link io.dynamo.core.datadir.MetaKey}, which lists all that is stored here. May use {@code config}, {@code merkle}, {@code ring} and
  * {@code versioning}. Called from any thread.
  */
 @NullMarked

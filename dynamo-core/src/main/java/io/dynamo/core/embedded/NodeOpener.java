@@ -9,7 +9,8 @@ import io.dynamo.core.config.LoadedConfig;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.PluginSelection;
 import io.dynamo.core.config.SettingsReader;
-import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.runtime.SystemRuntime;
@@ -254,7 +255,7 @@ final class NodeOpener {
     /** Returns what a node has waited for that did not start in time. */
     private String silence(BoundTransport endpoint, StorageEngine engine) {
         List<Address> seeds = settings.cluster().seeds();
-        if (seeds.isEmpty() || StoredClusterState.isThere(engine)) {
+        if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {
             return "its storage did not answer";
         }
         String problem = endpoint.transport().problem(seeds.get(0));

@@ -96,9 +96,9 @@ public final class Membership {
         this.directories = new DataDirectoryRegistry(services, links.keySet());
         this.states = new ClusterStates(services, all, lanes, state, directories::admit);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
-        this.dataLoss = new DataLossDetector(services, links.values(), states::present, directories);
-        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.engine());
-        this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions, directories);
+        this.dataLoss = new DataLossDetector(services, links.values(), states::present);
+        this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
+        this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions);
         this.heartbeats = new Heartbeats(services, session, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
                 services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::present);
@@ -454,20 +454,18 @@ public final class Membership {
             LOG.debug("node {}: linked to {}", services.id(), link.id());
         }
         link.stored(true);
-        directories.write(batch, failure -> services.control().execute(() -> stored(link, failure)));
+        services.meta().sync(batch, () -> {}, failure -> notStored(link, failure));
     }
 
     /** Retries a failed write with the answer to the next heartbeat. */
-    private void stored(PeerLink link, @Nullable StorageException failure) {
-        if (failure != null) {
-            link.stored(false);
-            directories.notRemembered();
-            LOG.warn(
-                    "node {}: could not store the data directory of {}, will try again: {}",
-                    services.id(),
-                    link,
-                    failure.getMessage());
-        }
+    private void notStored(PeerLink link, StorageException failure) {
+        link.stored(false);
+        directories.notRemembered();
+        LOG.warn(
+                "node {}: could not store the data directory of {}, will try again: {}",
+                services.id(),
+                link,
+                failure.getMessage());
     }
 
     private void refuse(PeerLink link, String reason) {

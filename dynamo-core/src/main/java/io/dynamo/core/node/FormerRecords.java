@@ -78,7 +78,7 @@ final class FormerRecords {
         byte[] range = StoredKey.storeRange(key.store(), partition);
         byte[] end = StoredKey.endOf(range);
         if (!data.replica().owns(key)) {
-            if (StoredClusterState.isReturning(engine)) {
+            if (StoredClusterState.isReturning(services.node().meta())) {
                 handOver(key, record.getValue());
                 end = StoredKey.after(key.bytes());
             }

@@ -15,6 +15,7 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.events.EventLog;
@@ -82,7 +83,7 @@ public final class NodeCore {
         stats.subscribeTo(events());
         new EventLog(runtime()).subscribeTo(events());
         this.limit = new OperationLimit(settings().limits().inFlightMax(), stats::shed);
-        ClusterState state = StoredClusterState.read(services.engine(), settings());
+        ClusterState state = StoredClusterState.read(services.meta(), settings());
         Links links = new Links(transport, settings(), state);
         this.lanes = new NodeLanes(
                 services, host, links, limit, actor -> membership().memberOf(Incarnation.tagOf(actor)));
@@ -100,7 +101,7 @@ public final class NodeCore {
     public static CompletableFuture<NodeCore> start(
             NodeSettings settings, NodeRuntime runtime, StorageEngine engine, BoundTransport endpoint, Host host) {
         return NodeIdentity.claim(engine, runtime, settings)
-                .thenCompose(directory -> SeedJoin.join(settings, runtime, engine, endpoint, directory)
+                .thenCompose(directory -> SeedJoin.join(settings, runtime, new MetaStore(engine), endpoint, directory)
                         .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
                 .thenApply(incarnations -> {
                     NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);

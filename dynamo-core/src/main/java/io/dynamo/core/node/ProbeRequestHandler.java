@@ -1,6 +1,7 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.datadir.NodeIdentity;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
@@ -21,7 +22,7 @@ final class ProbeRequestHandler {
 
     static void answer(StorageEngine engine, Peer from, ProbeRequest probe) {
         try {
-            NodeIdentity.touch(engine);
+            new MetaStore(engine).get(MetaKey.IDENTITY);
         } catch (StorageException e) {
             // Answer all the same: requests see the failure at once, and go to another replica.
             LOG.debug("a probe from {} found that the storage fails", from.id(), e);

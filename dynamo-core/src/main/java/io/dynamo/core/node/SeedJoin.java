@@ -2,11 +2,11 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.change.Joining;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoredClusterState;
-import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
-import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,30 +17,18 @@ final class SeedJoin {
 
     /** Lets the node join the cluster of its seeds, unless it has done so before. */
     static CompletableFuture<Void> join(
-            NodeSettings settings,
-            NodeRuntime runtime,
-            StorageEngine engine,
-            BoundTransport endpoint,
-            byte[] directory) {
-        if (settings.cluster().seeds().isEmpty() || StoredClusterState.isThere(engine)) {
+            NodeSettings settings, NodeRuntime runtime, MetaStore meta, BoundTransport endpoint, byte[] directory) {
+        if (settings.cluster().seeds().isEmpty() || meta.contains(MetaKey.CLUSTER_STATE)) {
             return CompletableFuture.completedFuture(null);
         }
         Joining joining = new Joining(runtime, settings, endpoint.transport(), endpoint.address(), directory);
         endpoint.deliverTo(joining);
         return joining.start().thenCompose(state -> {
-            CompletableFuture<Void> stored = new CompletableFuture<>();
+
             // Both in one batch: the node must never pass for an owner that has its data.
             WriteBatch batch = RecoveryState.putUnknown(
-                    StoredClusterState.put(new WriteBatch(), state),
-                    state.ownedBy(settings.nodeId(), settings::replicasMax));
-            engine.write(batch, Durability.SYNC, failure -> {
-                if (failure == null) {
-                    stored.complete(null);
-                } else {
-                    stored.completeExceptionally(failure);
-                }
-            });
-            return stored;
+                    StoredClusterState.put(state), state.ownedBy(settings.nodeId(), settings::replicasMax));
+            return meta.sync(batch);
         });
     }
 }

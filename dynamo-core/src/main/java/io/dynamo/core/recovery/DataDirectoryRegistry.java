@@ -1,17 +1,14 @@
 package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -33,9 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectoryRegistry {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryRegistry.class);
-    private static final byte[] MEMBERS = "members".getBytes(StandardCharsets.UTF_8);
 
     private final NodeServices services;
+    private final MetaStore meta;
     // Entries of members that are not configured at present: they may come back.
     private DirectoryTable absent;
     private volatile DirectoryTable table;
@@ -54,14 +51,16 @@ public final class DataDirectoryRegistry {
      */
     public DataDirectoryRegistry(NodeServices services, Set<String> members) {
         this.services = services;
-        DirectoryTable stored = stored(services.engine());
+        this.meta = services.meta();
+        DirectoryTable stored = stored(meta);
         this.table = stored.only(members::contains);
         this.absent = stored.only(member -> !members.contains(member));
     }
 
-    private static DirectoryTable stored(StorageEngine engine) {
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, MEMBERS, StoredKey.endOf(MEMBERS))) {
-            return scan.hasNext() ? DirectoryTableCodec.decode(scan.next().getValue()) : DirectoryTable.EMPTY;
+    private static DirectoryTable stored(MetaStore meta) {
+        byte[] bytes = meta.getAll(MetaKey.DIRECTORIES).get("");
+        try {
+            return bytes == null ? DirectoryTable.EMPTY : DirectoryTableCodec.decode(bytes);
         } catch (IllegalArgumentException e) {
             throw new StorageException("the stored data directories of the members are corrupt: " + e.getMessage(), e);
         }
@@ -136,7 +135,7 @@ public final class DataDirectoryRegistry {
      */
     private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
         Entry known = table.of(member);
-        byte[] own = services.engine().get(KeySpace.META, directoryKey(member));
+        byte[] own = meta.get(MetaKey.LINKED_DIRECTORY.of(member));
         NavigableSet<DirectoryId> rivals = new TreeSet<>(known.present());
         if (own != null && !known.isRetired(DirectoryId.of(own))) {
             rivals.clear();
@@ -164,39 +163,42 @@ public final class DataDirectoryRegistry {
         }
         beingReplaced = member;
         DirectoryTable next = table.retire(member, old).with(member, directory);
-        WriteBatch batch = new WriteBatch()
-                .put(KeySpace.META, directoryKey(member), directory.bytes())
-                .put(KeySpace.META, MEMBERS, DirectoryTableCodec.encode(next.merge(absent)));
-        write(
-                batch,
-                failure -> services.control().execute(() -> {
-                    beingReplaced = null;
-                    if (failure == null) {
-                        table = table.merge(next);
-                        LOG.warn(
-                                "node {}: {} has a new data directory: accepted; it serves reads after it has"
-                                        + " recovered its data",
-                                services.id(),
-                                member);
-                        whenStored.run();
-                    } else {
-                        LOG.warn(
-                                "node {}: could not store the new data directory of {}, will try again: {}",
-                                services.id(),
-                                member,
-                                failure.getMessage());
-                    }
-                    if (isUnwritten) {
-                        store();
-                    }
-                }));
+        WriteBatch batch = MetaKey.LINKED_DIRECTORY.of(member).put(directory.bytes());
+        MetaKey.DIRECTORIES.put(batch, DirectoryTableCodec.encode(next.merge(absent)));
+        meta.sync(batch, () -> replaced(member, next, whenStored), failure -> notReplaced(member, failure));
+    }
+
+    private void replaced(String member, DirectoryTable next, Runnable whenStored) {
+        table = table.merge(next);
+        LOG.warn(
+                "node {}: {} has a new data directory: accepted; it serves reads after it has recovered its data",
+                services.id(),
+                member);
+        whenStored.run();
+        endReplacement();
+    }
+
+    private void notReplaced(String member, StorageException failure) {
+        LOG.warn(
+                "node {}: could not store the new data directory of {}, will try again: {}",
+                services.id(),
+                member,
+                failure.getMessage());
+        endReplacement();
+    }
+
+    private void endReplacement() {
+        beingReplaced = null;
+        if (isUnwritten) {
+            store();
+        }
     }
 
     /** Adds to a batch the directory of a member that has accepted this node, and this node's own. */
     public WriteBatch remember(WriteBatch batch, String member, DirectoryId directory) {
         table = table.with(member, directory)
                 .with(services.id(), DirectoryId.of(services.incarnations().directory()));
-        return withTable(batch.put(KeySpace.META, directoryKey(member), directory.bytes()));
+        return withTable(MetaKey.LINKED_DIRECTORY.of(member).put(batch, directory.bytes()));
     }
 
     /** Notes that the batch of {@link #remember} failed; the next write includes the table. */
@@ -218,38 +220,18 @@ public final class DataDirectoryRegistry {
         if (batch.isEmpty()) {
             return;
         }
-        write(batch, failure -> {
-            if (failure != null) {
-                services.control().execute(this::notRemembered);
-                LOG.warn(
-                        "node {}: could not store the data directories of the members, will try again: {}",
-                        services.id(),
-                        failure.getMessage());
-            }
+        meta.sync(batch, () -> {}, failure -> {
+            notRemembered();
+            LOG.warn(
+                    "node {}: could not store the data directories of the members, will try again: {}",
+                    services.id(),
+                    failure.getMessage());
         });
     }
 
     /** Adds the table to a batch, unless the retirement of a directory is being written: this would undo it. */
     private WriteBatch withTable(WriteBatch batch) {
         isUnwritten = beingReplaced != null;
-        return isUnwritten ? batch : batch.put(KeySpace.META, MEMBERS, DirectoryTableCodec.encode(table.merge(absent)));
-    }
-
-    public void write(WriteBatch batch, Written done) {
-        try {
-            services.engine().write(batch, Durability.SYNC, done::written);
-        } catch (StorageException e) {
-            done.written(e);
-        }
-    }
-
-    /** Receives null, or the reason why the batch was not written. */
-    @FunctionalInterface
-    public interface Written {
-        void written(@Nullable StorageException failure);
-    }
-
-    private static byte[] directoryKey(String member) {
-        return ("directory/" + member).getBytes(StandardCharsets.UTF_8);
+        return isUnwritten ? batch : MetaKey.DIRECTORIES.put(batch, DirectoryTableCodec.encode(table.merge(absent)));
     }
 }

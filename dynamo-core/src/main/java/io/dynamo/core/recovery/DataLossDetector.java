@@ -13,7 +13,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,18 +30,12 @@ public final class DataLossDetector {
     private final RecoveryState recovery;
     private final Collection<PeerLink> links;
     private final Supplier<ClusterState> state;
-    private final DataDirectoryRegistry directories;
 
-    public DataLossDetector(
-            NodeServices services,
-            Collection<PeerLink> links,
-            Supplier<ClusterState> state,
-            DataDirectoryRegistry directories) {
+    public DataLossDetector(NodeServices services, Collection<PeerLink> links, Supplier<ClusterState> state) {
         this.services = services;
         this.recovery = services.recovery();
         this.links = links;
         this.state = state;
-        this.directories = directories;
     }
 
     /** Returns the members that have not yet accepted this incarnation: they may know that it has lost data. */
@@ -116,16 +109,14 @@ public final class DataLossDetector {
                             + " cluster.ready-timeout",
                     services.id(),
                     notAcceptedBy());
-            directories.write(batch, this::logNotStored);
+            services.meta().sync(batch, () -> {}, this::logNotStored);
         }
     }
 
-    private void logNotStored(@Nullable StorageException failure) {
-        if (failure != null) {
-            LOG.warn(
-                    "node {}: could not store that no data was lost, will be decided again at the next start: {}",
-                    services.id(),
-                    failure.getMessage());
-        }
+    private void logNotStored(StorageException failure) {
+        LOG.warn(
+                "node {}: could not store that no data was lost, will be decided again at the next start: {}",
+                services.id(),
+                failure.getMessage());
     }
 }

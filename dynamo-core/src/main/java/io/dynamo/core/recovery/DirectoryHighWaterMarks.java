@@ -1,20 +1,15 @@
 package io.dynamo.core.recovery;
 
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StartupCheckpoint;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +22,12 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryHighWaterMarks {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryHighWaterMarks.class);
-    private static final String SEEN = "seen/";
     private static final int ID_BYTES = 16;
     private static final int BYTES = ID_BYTES + 3 * Long.BYTES;
     // How often the state is stored while a member runs.
     private static final long STORE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final StorageEngine engine;
+    private final MetaStore meta;
     private final Map<String, State> latest = new TreeMap<>();
     private final Map<String, HighWaterMark> highWaterMarks = new TreeMap<>();
 
@@ -71,16 +65,9 @@ public final class DirectoryHighWaterMarks {
     /** What was last stored of it, and when. */
     private record HighWaterMark(long commits, long nanos) {}
 
-    public DirectoryHighWaterMarks(StorageEngine engine) {
-        this.engine = engine;
-        byte[] from = SEEN.getBytes(StandardCharsets.UTF_8);
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, from, StoredKey.endOf(from))) {
-            while (scan.hasNext()) {
-                Map.Entry<byte[], byte[]> entry = scan.next();
-                String id = new String(entry.getKey(), StandardCharsets.UTF_8);
-                latest.put(id.substring(SEEN.length()), State.parse(entry.getValue()));
-            }
-        }
+    public DirectoryHighWaterMarks(MetaStore meta) {
+        this.meta = meta;
+        meta.getAll(MetaKey.HIGH_WATER_MARK).forEach((member, value) -> latest.put(member, State.parse(value)));
     }
 
     /**
@@ -124,7 +111,7 @@ public final class DirectoryHighWaterMarks {
             return batch;
         }
         highWaterMarks.put(member, new HighWaterMark(state.commits(), nowNanos));
-        return batch.put(KeySpace.META, (SEEN + member).getBytes(StandardCharsets.UTF_8), state.bytes());
+        return MetaKey.HIGH_WATER_MARK.of(member).put(batch, state.bytes());
     }
 
     /** Written without sync. After a power failure this node may miss that a peer was restored from a backup less than a minute old. */
@@ -134,16 +121,9 @@ public final class DirectoryHighWaterMarks {
         if (state == null || before == null || before.commits() == state.commits()) {
             return;
         }
-        try {
-            engine.write(store(new WriteBatch(), member, nowNanos), Durability.BUFFERED, f -> logNotStored(member, f));
-        } catch (StorageException e) {
-            logNotStored(member, e);
-        }
-    }
-
-    private static void logNotStored(String member, @Nullable StorageException failure) {
-        if (failure != null) {
-            LOG.debug("could not store the state of the data directory of {}: {}", member, failure.getMessage());
-        }
+        meta.buffer(
+                store(new WriteBatch(), member, nowNanos),
+                failure -> LOG.debug(
+                        "could not store the state of the data directory of {}: {}", member, failure.getMessage()));
     }
 }

@@ -36,18 +36,15 @@ public final class StaleDiskDetector {
     private final Lanes lanes;
     private final RecoveryState recovery;
     private final Supplier<BitSet> partitions;
-    private final DataDirectoryRegistry directories;
     // Whether the node knows that it runs on an old copy; then the checkpoint is no longer sent.
     private boolean isKnown;
     private boolean isRemoving;
 
-    public StaleDiskDetector(
-            NodeServices services, Lanes lanes, Supplier<BitSet> partitions, DataDirectoryRegistry directories) {
+    public StaleDiskDetector(NodeServices services, Lanes lanes, Supplier<BitSet> partitions) {
         this.services = services;
         this.lanes = lanes;
         this.recovery = services.recovery();
         this.partitions = partitions;
-        this.directories = directories;
     }
 
     /**
@@ -72,7 +69,7 @@ public final class StaleDiskDetector {
 
     private List<PurgeProgress> progress() {
         try {
-            return List.copyOf(PurgeProgress.stored(services.engine()));
+            return List.copyOf(PurgeProgress.stored(services.meta()));
         } catch (StorageException e) {
             LOG.warn("node {}: cannot read its purge progress, will try again: {}", services.id(), e.getMessage());
             return List.of();
@@ -92,17 +89,15 @@ public final class StaleDiskDetector {
                 member,
                 theirs.reason());
         recovery.markRolledBack(partitions.get());
-        directories.write(StartupCheckpoint.told(new WriteBatch()), this::logNotStored);
+        services.meta().sync(StartupCheckpoint.told(new WriteBatch()), () -> {}, this::logNotStored);
         return true;
     }
 
-    private void logNotStored(@Nullable StorageException failure) {
-        if (failure != null) {
-            LOG.warn(
-                    "node {}: could not store that its data directory is an old copy: {}",
-                    services.id(),
-                    failure.getMessage());
-        }
+    private void logNotStored(StorageException failure) {
+        LOG.warn(
+                "node {}: could not store that its data directory is an old copy: {}",
+                services.id(),
+                failure.getMessage());
     }
 
     /** Returns whether a heartbeat has its sender's purge progress, or need not have it. */
@@ -157,7 +152,7 @@ public final class StaleDiskDetector {
      */
     private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
         Map<Integer, Long> own = new TreeMap<>();
-        PurgeProgress.stored(services.engine()).forEach(one -> own.put(one.partition(), one.voted()));
+        PurgeProgress.stored(services.meta()).forEach(one -> own.put(one.partition(), one.voted()));
         boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK;
         List<PurgeProgress> missing = new ArrayList<>();
         for (PurgeProgress one : theirs) {

@@ -5,6 +5,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
@@ -17,10 +18,8 @@ import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the lane.
  */
 public final class Replica {
-
-    /** A key that is never stored: deleting it makes a commit that changes nothing. */
-    private static final byte[] NOTHING = "nothing".getBytes(StandardCharsets.UTF_8);
 
     private final NodeRuntime runtime;
     private final IncarnationStore incarnations;
@@ -358,7 +354,7 @@ public final class Replica {
     /** Calls back when all changes staged before are in the engine, and so in the Merkle trees, or have failed. */
     public void whenCommitted(Runnable done) {
         CommitBatch last = batch();
-        last.writes.delete(KeySpace.META, NOTHING);
+        MetaKey.NOTHING.delete(last.writes);
         last.waiting.add(failure -> done.run());
     }
 

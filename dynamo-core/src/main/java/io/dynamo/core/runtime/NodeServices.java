@@ -2,6 +2,7 @@ package io.dynamo.core.runtime;
 
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.IncarnationStore;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.metrics.NodeStats;
@@ -44,6 +45,11 @@ public record NodeServices(
                 new EventSink(settings.nodeId(), runtime),
                 stopReason,
                 new Lane(runtime, () -> {}, stopReason::broken));
+    }
+
+    /** Returns the node's own stored state. The callbacks of writes run on the control lane. */
+    public MetaStore meta() {
+        return new MetaStore(engine, control::execute);
     }
 
     /** Returns the id of this node. */

@@ -1,16 +1,15 @@
 package io.dynamo.core.tombstone;
 
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,19 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PurgedTombstones {
 
-    private static final String EPOCH = "epoch/";
-    private static final String PURGED = "purged/";
-
-    private final StorageEngine engine;
+    private final MetaStore meta;
     private final PerPartition<Long> epochs = new PerPartition<>();
     private final PerPartition<Map<StoredKey, Digest>> purged = new PerPartition<>();
 
-    PurgedTombstones(StorageEngine engine) {
-        this.engine = engine;
-    }
-
-    private static byte[] name(String what, int partition) {
-        return (what + partition).getBytes(StandardCharsets.UTF_8);
+    PurgedTombstones(MetaStore meta) {
+        this.meta = meta;
     }
 
     /**
@@ -45,7 +37,7 @@ final class PurgedTombstones {
     long epoch(int partition) {
         Long known = epochs.get(partition);
         if (known == null) {
-            byte[] stored = engine.get(KeySpace.META, name(EPOCH, partition));
+            byte[] stored = meta.get(MetaKey.PURGE_VOTED.of(partition));
             known = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
             epochs.put(partition, known);
         }
@@ -72,7 +64,7 @@ final class PurgedTombstones {
     private Map<StoredKey, Digest> of(int partition) {
         Map<StoredKey, Digest> known = purged.get(partition);
         if (known == null) {
-            known = read(engine.get(KeySpace.META, name(PURGED, partition)));
+            known = read(meta.get(MetaKey.PURGED.of(partition)));
             purged.put(partition, known);
         }
         return known;
@@ -98,7 +90,7 @@ final class PurgedTombstones {
         ByteBuffer out = ByteBuffer.allocate(bytes);
         batch.forEach(
                 (key, digest) -> out.putInt(key.bytes().length).put(key.bytes()).put(digest.bytes()));
-        commitBatch.writes().put(KeySpace.META, name(PURGED, partition), out.array());
+        MetaKey.PURGED.of(partition).put(commitBatch.writes(), out.array());
         purged.put(partition, batch);
     }
 }

@@ -60,7 +60,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         this.engine = node.engine();
         this.events = node.events();
         this.queue = new PurgeQueue(engine, policy);
-        this.purgedTombstones = new PurgedTombstones(engine);
+        this.purgedTombstones = new PurgedTombstones(node.meta());
         this.obsoleteEntries = new ObsoleteEntries(policy);
         // A timestamp may be ahead of its writer's clock by clock.skew-max, and this clock may lag behind another
         // owner's by as much.

@@ -29,7 +29,7 @@ public final class GossipingMember {
         directories = new DataDirectoryRegistry(services, links.byId().keySet());
         ClusterStates states = new ClusterStates(services, links, lanes, state, directories::admit);
         gossip = new Gossip(services, links.byId(), directories, states, retired -> {});
-        StaleDiskDetector disk = new StaleDiskDetector(services, lanes, BitSet::new, directories);
+        StaleDiskDetector disk = new StaleDiskDetector(services, lanes, BitSet::new);
         Handshake any = new Heartbeats(services, 1, List.of(), disk, states)
                 .next(links.byId().get(services.id()), true);
         links.all().forEach(link -> link.linked(any, 0));

@@ -1,12 +1,10 @@
 package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,9 +24,6 @@ public final class KnownDirectories {
         Map<String, Entry> entries = new TreeMap<>();
         directories.forEach((id, directory) -> entries.put(id, Entry.of(List.of(directory), new TreeMap<>())));
         byte[] table = DirectoryTableCodec.encode(DirectoryTable.of(entries));
-        engine.write(
-                new WriteBatch().put(KeySpace.META, "members".getBytes(StandardCharsets.UTF_8), table),
-                Durability.SYNC,
-                failure -> {});
+        engine.write(MetaKey.DIRECTORIES.put(table), Durability.SYNC, failure -> {});
     }
 }

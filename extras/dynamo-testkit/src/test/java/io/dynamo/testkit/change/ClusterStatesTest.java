@@ -11,7 +11,6 @@ import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
 import java.util.List;
@@ -25,7 +24,7 @@ class ClusterStatesTest {
     }
 
     private static void startWith(TestCluster cluster, String id, ClusterState state) {
-        cluster.engine(id).write(StoredClusterState.put(new WriteBatch(), state), Durability.SYNC, failure -> {});
+        cluster.engine(id).write(StoredClusterState.put(state), Durability.SYNC, failure -> {});
         cluster.start(id);
     }
 

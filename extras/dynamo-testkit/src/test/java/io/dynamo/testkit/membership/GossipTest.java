@@ -2,6 +2,7 @@ package io.dynamo.testkit.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
@@ -11,7 +12,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.scripted.TestNetwork.Sent;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -456,7 +456,7 @@ class GossipTest {
 
     private static byte[] stored(TestEngine engine) {
         return engine.entries(KeySpace.META).stream()
-                .filter(entry -> Arrays.equals(entry.getKey(), "members".getBytes(StandardCharsets.UTF_8)))
+                .filter(entry -> Arrays.equals(entry.getKey(), MetaKey.DIRECTORIES.bytes()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElseThrow();

@@ -8,6 +8,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -15,7 +16,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.scripted.TestNetwork.Sent;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -289,7 +289,7 @@ class DiskLossRecoveryTest {
             cluster.engine("a").failsWrites = true;
             cluster.start("b");
             cluster.link();
-            byte[] key = "directory/b".getBytes(StandardCharsets.UTF_8);
+            byte[] key = MetaKey.LINKED_DIRECTORY.of("b").bytes();
             assertThat(cluster.engine("a").get(KeySpace.META, key)).isNull();
 
             cluster.engine("a").failsWrites = false;

@@ -12,6 +12,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.spi.Durability;
@@ -149,7 +150,7 @@ class IdentityTest {
     }
 
     private static void changeIdentity(TestCluster cluster, String from, String to) {
-        byte[] key = "identity".getBytes(StandardCharsets.UTF_8);
+        byte[] key = MetaKey.IDENTITY.bytes();
         String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
         byte[] other = identity.replace(from, to).getBytes(StandardCharsets.UTF_8);
         cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});

@@ -1,5 +1,6 @@
 package io.dynamo.testkit.scripted;
 
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ public final class ForgottenPlacement {
 
     /** Returns the key of the identity in {@link KeySpace#META}. */
     public static byte[] key() {
-        return "identity".getBytes(StandardCharsets.UTF_8);
+        return MetaKey.IDENTITY.bytes();
     }
 
     /** Returns the change that removes the placement from an identity. */

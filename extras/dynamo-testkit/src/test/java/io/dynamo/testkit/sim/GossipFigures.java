@@ -23,7 +23,6 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.Transport;
-import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -99,7 +98,7 @@ final class GossipFigures implements Lanes {
                 VirtualStorageEngine.open(scheduler, runtime, new VirtualDisk(scheduler, member.id(), MEMORY));
         byte[] directory = directories.get(member.id()).bytes();
         KnownDirectories.store(engine, directories);
-        engine.write(StoredClusterState.put(new WriteBatch(), state), Durability.SYNC, stored -> {
+        engine.write(StoredClusterState.put(state), Durability.SYNC, stored -> {
             var unused = IncarnationStore.open(runtime, engine, directory)
                     .thenAccept(incarnations -> open.accept(
                             NodeServices.of(settings, runtime, engine, incarnations),

@@ -1,0 +1,81 @@
+package io.dynamo.core.datadir;
+
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
+import java.nio.charset.StandardCharsets;
+
+/** Lists everything that a node stores about itself and its cluster, in {@link KeySpace#META}. */
+public record MetaKey(String name) {
+
+    /** The format, node and cluster of the data directory, and its random id. */
+    public static final MetaKey IDENTITY = new MetaKey("identity");
+
+    /** The latest incarnation of this node. */
+    public static final MetaKey INCARNATION = new MetaKey("incarnation");
+
+    /** The {@link StartupCheckpoint}, until all members have acknowledged it. */
+    public static final MetaKey CHECKPOINT = new MetaKey("found");
+
+    /** The {@link RecoveryState}. */
+    public static final MetaKey RECOVERY = new MetaKey("behind");
+
+    /** The cluster state, once the members have changed. */
+    public static final MetaKey CLUSTER_STATE = new MetaKey("cluster-state");
+
+    /** The number of the cluster state in which this node last deleted the records that it does not own. */
+    public static final MetaKey CLEAN_SINCE = new MetaKey("clean-since-state");
+
+    /** Exists once this node was removed from its cluster. */
+    public static final MetaKey REMOVED = new MetaKey("removed");
+
+    /** This node's Paxos vote on the next cluster state. */
+    public static final MetaKey VOTE = new MetaKey("vote");
+
+    /** The table of all members' data directories, which spreads by gossip. */
+    public static final MetaKey DIRECTORIES = new MetaKey("members");
+
+    /** By member: the data directory with which this node has linked. */
+    public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
+
+    /** By member: the latest known state of its data directory. */
+    public static final MetaKey HIGH_WATER_MARK = new MetaKey("seen/");
+
+    /** By partition: the last purge round that this node has answered. */
+    public static final MetaKey PURGE_VOTED = new MetaKey("epoch/");
+
+    /** By partition: the last purge round that this node has carried out. */
+    public static final MetaKey PURGE_ORDERED = new MetaKey("order/");
+
+    /** By partition: the tombstones that were purged last. */
+    public static final MetaKey PURGED = new MetaKey("purged/");
+
+    /** Never stored: deleting it makes a commit that changes nothing. */
+    public static final MetaKey NOTHING = new MetaKey("nothing");
+
+    /** Returns the key for one member. */
+    public MetaKey of(String member) {
+        return new MetaKey(name + member);
+    }
+
+    /** Returns the key for one partition. */
+    public MetaKey of(int partition) {
+        return new MetaKey(name + partition);
+    }
+
+    public byte[] bytes() {
+        return name.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns a new batch that stores a value. */
+    public WriteBatch put(byte[] value) {
+        return put(new WriteBatch(), value);
+    }
+
+    public WriteBatch put(WriteBatch batch, byte[] value) {
+        return batch.put(KeySpace.META, bytes(), value);
+    }
+
+    public WriteBatch delete(WriteBatch batch) {
+        return batch.delete(KeySpace.META, bytes());
+    }
+}
