@@ -4,20 +4,29 @@ import io.dynamo.api.NodeEvent.RecordChanged;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
+import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes what this node stores of stores and partitions that it does not own: their owners have changed. Reads one key of
  * each store in a partition, and looks at the owners each time. A node that returns to its cluster has accepted writes
  * alone: it keeps each of them as a hint for the owners. Confined to the lane.
  */
-final class FormerRecords {
+final class FormerRecords implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FormerRecords.class);
+    private static final int SLICE = 256;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** After all keys of the last possible partition: names of stores are shorter. */
     private static final byte[] LAST = {-1, -1, -1};
@@ -26,44 +35,50 @@ final class FormerRecords {
     private static final long HINTS_BYTES = 1 << 20;
 
     private final LaneServices services;
-    private final StorageEngine engine;
     private final LaneData data;
     private final OwnedPartitions owned;
     private final List<Integer> partitions;
+    private final Runnable done;
     private int at;
     // Where to go on in the present partition; empty at its beginning.
     private byte[] next = {};
     private boolean hasFailed;
     private long hintedBytes;
 
-    /** Starts with the first of a lane's partitions. */
-    FormerRecords(NodeLane lane, List<Integer> partitions) {
+    /** Starts with the first of a lane's partitions; {@code done} runs when all deletions are committed. */
+    FormerRecords(NodeLane lane, List<Integer> partitions, Runnable done) {
         this.services = lane.services();
-        this.engine = services.engine();
         this.data = lane.data();
         this.owned = lane.owned();
         this.partitions = partitions;
+        this.done = done;
     }
 
-    /** Returns whether a deletion has failed, so that all has to be done again. Valid when the last slice is committed. */
-    boolean hasFailed() {
-        return hasFailed;
-    }
-
-    /**
-     * Looks at the next stores.
-     *
-     * @param most the maximum number of keys to read
-     * @return whether there is more
-     * @throws io.dynamo.spi.StorageException if the storage cannot be read
-     * @throws io.dynamo.core.replica.HintsFullException if hints have to be delivered first
-     */
-    boolean slice(int most) {
-        hintedBytes = 0;
-        for (int looked = 0; looked < most && hintedBytes < HINTS_BYTES && at < partitions.size(); looked++) {
-            look(partitions.get(at));
+    /** Deletes one slice. The next one waits for its commit, as engines refuse writes while many others wait. */
+    @Override
+    public void run() {
+        try {
+            hintedBytes = 0;
+            for (int looked = 0; looked < SLICE && hintedBytes < HINTS_BYTES && at < partitions.size(); looked++) {
+                look(partitions.get(at));
+            }
+            data.replica().whenCommitted(this::committed);
+        } catch (StorageException | HintsFullException e) {
+            LOG.warn("cannot delete the records of former partitions, retrying in 1 s: {}", e.getMessage());
+            services.lane().schedule(RETRY_NANOS, this);
         }
-        return at < partitions.size();
+    }
+
+    private void committed() {
+        if (at < partitions.size()) {
+            services.lane().schedule(0, this);
+        } else if (hasFailed) {
+            hasFailed = false;
+            at = 0;
+            services.lane().schedule(RETRY_NANOS, this);
+        } else {
+            done.run();
+        }
     }
 
     private void look(int partition) {
@@ -99,7 +114,7 @@ final class FormerRecords {
     }
 
     private Map.@Nullable Entry<byte[], byte[]> first(byte[] from, byte @Nullable [] to) {
-        try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, from, to == null ? LAST : to)) {
+        try (StorageEngine.Scan scan = services.engine().scan(KeySpace.RECORDS, from, to == null ? LAST : to)) {
             return scan.hasNext() ? scan.next() : null;
         }
     }

@@ -22,13 +22,13 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
+import io.dynamo.core.tombstone.StaleDataScan;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -63,7 +64,6 @@ final class NodeLanes implements Lanes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLanes.class);
     private static final int LANES_MAX = 256;
-    private static final int DROPPED_AT_ONCE = 256;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeServices node;
@@ -163,6 +163,21 @@ final class NodeLanes implements Lanes {
         return lanes;
     }
 
+    /** Runs a task on each lane. */
+    private void onEach(Consumer<NodeLane> task) {
+        lanes.forEach(lane -> lane.lane().execute(() -> task.accept(lane)));
+    }
+
+    /** Returns a callback whose last of {@code count} calls runs {@code done}. */
+    private static Runnable countdown(int count, Runnable done) {
+        AtomicInteger open = new AtomicInteger(count);
+        return () -> {
+            if (open.decrementAndGet() == 0) {
+                done.run();
+            }
+        };
+    }
+
     /** Reads what this node stores, on the lane of a partition. */
     <T> CompletableFuture<T> read(int partition, Function<LaneData, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -192,7 +207,7 @@ final class NodeLanes implements Lanes {
     /** Counts the hints that an earlier incarnation has stored, while the lanes serve. */
     void findHints() {
         if (hasHints) {
-            lanes.forEach(lane -> lane.lane().execute(() -> findHints(lane)));
+            onEach(this::findHints);
         }
     }
 
@@ -218,67 +233,29 @@ final class NodeLanes implements Lanes {
 
     /** Starts anti-entropy and tombstone removal. */
     void startAntiEntropy() {
-        lanes.forEach(lane -> lane.lane().execute(() -> {
+        onEach(lane -> {
             lane.antiEntropy().start();
             lane.purge().start();
-        }));
+        });
     }
 
     @Override
     public void follow(RoutingTable table, Runnable done) {
-        AtomicInteger open = new AtomicInteger(lanes.size());
-        for (NodeLane lane : lanes) {
-            lane.lane()
-                    .execute(() -> lane.follow(table, () -> {
-                        if (open.decrementAndGet() == 0) {
-                            done.run();
-                        }
-                    }));
-        }
+        Runnable laneDone = countdown(lanes.size(), done);
+        onEach(lane -> lane.follow(table, laneDone));
     }
 
     @Override
     public void settle(boolean drops, Runnable done) {
-        AtomicInteger open = new AtomicInteger(lanes.size());
-        Runnable laneDone = () -> {
-            if (open.decrementAndGet() == 0) {
-                done.run();
+        Runnable laneDone = countdown(lanes.size(), done);
+        onEach(lane -> {
+            lane.antiEntropy().ownersChanged();
+            if (drops) {
+                new FormerRecords(lane, partitionsOf(lane), laneDone).run();
+            } else {
+                laneDone.run();
             }
-        };
-        for (NodeLane lane : lanes) {
-            lane.lane().execute(() -> {
-                lane.antiEntropy().ownersChanged();
-                if (drops) {
-                    drop(lane, laneDone);
-                } else {
-                    laneDone.run();
-                }
-            });
-        }
-    }
-
-    private void drop(NodeLane lane, Runnable done) {
-
-        drop(lane, new FormerRecords(lane, partitionsOf(lane)), done);
-    }
-
-    private void drop(NodeLane lane, FormerRecords records, Runnable done) {
-        try {
-            boolean hasMore = records.slice(DROPPED_AT_ONCE);
-            // Engines refuse writes while many others wait.
-            lane.data().replica().whenCommitted(() -> {
-                if (hasMore) {
-                    lane.lane().schedule(0, () -> drop(lane, records, done));
-                } else if (records.hasFailed()) {
-                    lane.lane().schedule(RETRY_NANOS, () -> drop(lane, done));
-                } else {
-                    done.run();
-                }
-            });
-        } catch (StorageException | HintsFullException e) {
-            LOG.warn("cannot delete the records of former partitions, retrying in 1 s: {}", e.getMessage());
-            lane.lane().schedule(RETRY_NANOS, () -> drop(lane, records, done));
-        }
+        });
     }
 
     private List<Integer> partitionsOf(NodeLane lane) {
@@ -288,14 +265,31 @@ final class NodeLanes implements Lanes {
                 .toList();
     }
 
+    /** If the removal fails in a partition, the next handshake starts it again. */
     @Override
     public void removeStaleData(List<PurgeProgress> elsewhere, Runnable done) {
-        StaleDataRemoval.begin(node.engine(), this, elsewhere, done);
+        AtomicInteger dropped = new AtomicInteger();
+        Runnable partitionDone = countdown(elsewhere.size(), () -> {
+            if (dropped.get() > 0) {
+                LOG.warn(
+                        "the data directory was restored from an old copy: deleted {} records that other replicas may"
+                                + " have purged; live ones are copied back",
+                        dropped.get());
+            }
+            done.run();
+        });
+        for (PurgeProgress progress : elsewhere) {
+            NodeLane lane = of(progress.partition());
+            lane.lane().execute(new StaleDataScan(lane.services(), lane.data().tombstones(), progress, records -> {
+                dropped.addAndGet(records);
+                partitionDone.run();
+            }));
+        }
     }
 
     /** Starts recovery after data loss: copies missing data of all incomplete partitions from their other owners. */
     void startRecovery() {
-        lanes.forEach(lane -> lane.lane().execute(() -> lane.antiEntropy().recover()));
+        onEach(lane -> lane.antiEntropy().recover());
     }
 
     /** Returns the members with which an incomplete partition has still to be compared. */
@@ -342,7 +336,7 @@ final class NodeLanes implements Lanes {
         long now = node.runtime().wallMillis();
         if (hints.isAnyFor(member.id(), now)) {
             returned.put(member.id(), now);
-            lanes.forEach(lane -> lane.lane().execute(() -> lane.handoff().returned(member)));
+            onEach(lane -> lane.handoff().returned(member));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.core.datadir.PurgeProgress;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.HintCodec;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.replica.Replica;
@@ -16,19 +17,25 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes from a restored old disk the records and hints of a partition that other owners may have purged since.
  * Versions written after the last purged record are kept. Works in slices. Confined to the lane.
  */
-public final class StaleDataScan {
+public final class StaleDataScan implements Runnable {
 
-    private final StorageEngine engine;
+    private static final Logger LOG = LoggerFactory.getLogger(StaleDataScan.class);
+    private static final int SLICE = 256;
+
+    private final LaneServices services;
     private final Replica replica;
     private final Tombstones tombstones;
     private final PurgeProgress elsewhere;
+    private final IntConsumer done;
     private KeySpace space = KeySpace.RECORDS;
     private byte[] next;
     private int dropped;
@@ -36,57 +43,58 @@ public final class StaleDataScan {
     /**
      * Starts with the first record of the partition.
      *
-     * @param engine the storage
-     * @param replica the lane's replica
-     * @param tombstones the lane's tombstones
      * @param elsewhere the progress of purging on another owner's disk
+     * @param done receives the number of records deleted in whole or in part, once that is durable or has failed
      */
-    public StaleDataScan(StorageEngine engine, Replica replica, Tombstones tombstones, PurgeProgress elsewhere) {
-        this.engine = engine;
-        this.replica = replica;
+    public StaleDataScan(LaneServices services, Tombstones tombstones, PurgeProgress elsewhere, IntConsumer done) {
+        this.services = services;
+        this.replica = services.replica();
         this.tombstones = tombstones;
         this.elsewhere = elsewhere;
+        this.done = done;
         this.next = StoredKey.partitionRange(elsewhere.partition());
     }
 
-    public int partition() {
-        return elsewhere.partition();
+    @Override
+    public void run() {
+        try {
+            if (slice()) {
+                services.lane().executeLater(this);
+            } else if (space == KeySpace.RECORDS) {
+                space = KeySpace.HINTS;
+                next = StoredKey.partitionRange(elsewhere.partition());
+                services.lane().executeLater(this);
+            } else {
+                // The number is raised last, and synced with the deletions: after an earlier crash the scan starts
+                // again.
+                tombstones.sync(elsewhere.partition(), Math.max(elsewhere.voted(), elsewhere.ordered()), this::end);
+            }
+        } catch (StorageException e) {
+            end(e);
+        }
     }
 
-    /** Returns the number of records deleted so far, in whole or in part. */
-    public int dropped() {
-        return dropped;
-    }
-
-    /**
-     * Processes the next records.
-     *
-     * @param most the maximum number of records
-     * @param through receives null or the failure when all deletions are durable
-     * @return whether there is more
-     * @throws StorageException if the storage cannot be read
-     */
-    public boolean slice(int most, Consumer<@Nullable StorageException> through) {
-        int looked = 0;
-        try (StorageEngine.Scan scan = engine.scan(space, next, StoredKey.endOfPartition(partition()))) {
-            while (scan.hasNext()) {
-                if (looked++ == most) {
-                    return true;
-                }
+    /** Processes the next records of the current key space; returns whether it has more. */
+    private boolean slice() {
+        try (StorageEngine.Scan scan =
+                services.engine().scan(space, next, StoredKey.endOfPartition(elsewhere.partition()))) {
+            for (int looked = 0; looked < SLICE && scan.hasNext(); looked++) {
                 Map.Entry<byte[], byte[]> entry = scan.next();
                 look(StoredKey.parse(entry.getKey()), entry.getValue());
                 next = StoredKey.after(entry.getKey());
             }
+            return scan.hasNext();
         }
-        if (space == KeySpace.RECORDS) {
-            space = KeySpace.HINTS;
-            next = StoredKey.partitionRange(partition());
-            return true;
+    }
+
+    private void end(@Nullable StorageException failure) {
+        if (failure != null) {
+            LOG.warn(
+                    "cannot delete the stale records of partition {} now, will retry: {}",
+                    elsewhere.partition(),
+                    failure.getMessage());
         }
-        // The number is raised last and synced, together with the deletions: after a crash before that, the scan starts
-        // again.
-        tombstones.sync(partition(), Math.max(elsewhere.voted(), elsewhere.ordered()), through);
-        return false;
+        done.accept(dropped);
     }
 
     private void look(StoredKey key, byte[] bytes) {
