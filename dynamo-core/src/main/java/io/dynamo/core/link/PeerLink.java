@@ -23,10 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The link to one member: its session, latency and state. Thread: any. Latency estimates may lose an update in a race,
- * which is harmless.
- */
+/** The link to one member: its session, latency and state. Thread: any. */
 public final class PeerLink implements Peer {
     /** A link ends after three heartbeats without an answer, and one round of 200 ms. */
     public static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_200);
@@ -53,8 +50,6 @@ public final class PeerLink implements Peer {
         static final Incarnation NONE = new Incarnation(0, 0);
     }
 
-    private static final long OVERDUE_MIN_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-
     private final Sender sender;
     private final String id;
     private volatile Address address;
@@ -62,7 +57,7 @@ public final class PeerLink implements Peer {
     private volatile Address stated;
     private final boolean isSelf;
     private final AtomicReference<Incarnation> incarnation = new AtomicReference<>(Incarnation.NONE);
-    private volatile long heardNanos;
+    private volatile LastHeartbeat last = LastHeartbeat.NONE;
     private volatile boolean hasAcceptedUs;
     // The member knows another data directory of this node, which may still be in use.
     private volatile boolean isTaken;
@@ -81,15 +76,9 @@ public final class PeerLink implements Peer {
     private boolean isOtherTold;
     private boolean isReplyPending;
     private volatile String problem = "no answer to the handshake yet";
-    private volatile Handshake.Background background = Handshake.Background.NONE;
-    private volatile boolean isCatchingUp = true;
     private volatile boolean isRemoved;
-    private volatile int copying;
-    // The number of the member's cluster state, as of its latest heartbeat.
-    private volatile long clusterState;
     private volatile long placement;
-    private volatile long smoothedNanos;
-    private volatile long deviationNanos;
+    private final LatencyEstimate latency = new LatencyEstimate();
     private final AtomicInteger longestRefusedBytes = new AtomicInteger();
     private final ResponseTracker responses = new ResponseTracker();
     // Set by the failure detector, read by the lanes.
@@ -147,7 +136,7 @@ public final class PeerLink implements Peer {
     }
 
     public long clusterState() {
-        return clusterState;
+        return last.clusterState();
     }
 
     /** Returns the digest of the member's placement, as of its latest heartbeat. */
@@ -226,21 +215,12 @@ public final class PeerLink implements Peer {
 
     @Override
     public long overdueNanos() {
-        return smoothedNanos == 0 ? 0 : smoothedNanos + 4 * deviationNanos + OVERDUE_MIN_NANOS;
+        return latency.overdueNanos();
     }
 
-    /** Estimates mean and mean deviation as TCP does (RFC 6298). */
     @Override
     public void answered(long elapsedNanos) {
-        long mean = smoothedNanos;
-        if (mean == 0) {
-            smoothedNanos = Math.max(1, elapsedNanos);
-            deviationNanos = elapsedNanos / 2;
-        } else {
-            long deviation = deviationNanos;
-            deviationNanos = deviation + (Math.abs(elapsedNanos - mean) - deviation) / 4;
-            smoothedNanos = Math.max(1, mean + (elapsedNanos - mean) / 8);
-        }
+        latency.add(elapsedNanos);
     }
 
     @Override
@@ -299,7 +279,7 @@ public final class PeerLink implements Peer {
                 state,
                 isSelf ? Duration.ZERO : since,
                 isLinked && !now.isSuspected() ? "" : isLinked ? now.why() : problem(),
-                heardNanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nowNanos - heardNanos)),
+                heardNanos() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nowNanos - heardNanos())),
                 Duration.ofNanos(overdueNanos()),
                 0,
                 0);
@@ -325,7 +305,7 @@ public final class PeerLink implements Peer {
     public void linked(Handshake handshake, long nowNanos) {
         long newSession = handshake.session();
         long heartbeat = handshake.number();
-        heardNanos = nowNanos;
+        last = LastHeartbeat.of(handshake, nowNanos);
         boolean isOther = directory.length > 0 && !Arrays.equals(directory, handshake.directory());
         boolean isOlder = handshake.state().rolledBack() && !(isRolledBack && session() == newSession);
         if (isOther || isOlder) {
@@ -333,10 +313,6 @@ public final class PeerLink implements Peer {
         }
         directory = handshake.directory();
         isRolledBack = handshake.state().rolledBack();
-        background = handshake.background();
-        isCatchingUp = handshake.isCatchingUp();
-        clusterState = handshake.clusterState();
-        copying = handshake.copying();
         hasAcceptedUs = true;
         isTaken = false;
         Incarnation before = incarnation();
@@ -351,11 +327,7 @@ public final class PeerLink implements Peer {
     /** Handles a heartbeat of the linked incarnation. */
     public void heard(Handshake handshake, long nowNanos) {
         long heartbeat = handshake.number();
-        heardNanos = nowNanos;
-        background = handshake.background();
-        isCatchingUp = handshake.isCatchingUp();
-        clusterState = handshake.clusterState();
-        copying = handshake.copying();
+        last = LastHeartbeat.of(handshake, nowNanos);
         Incarnation known = incarnation();
         // Ignore heartbeats that a later one has overtaken, and do not restore a link that was lost meanwhile.
         if (known.session() != 0 && heartbeat > known.heard()) {
@@ -370,17 +342,17 @@ public final class PeerLink implements Peer {
 
     @Override
     public Handshake.Background background() {
-        return isLinked() ? background : Handshake.Background.NONE;
+        return isLinked() ? last.background() : Handshake.Background.NONE;
     }
 
     @Override
     public boolean isCatchingUp() {
-        return !isSelf && isCatchingUp;
+        return !isSelf && last.isCatchingUp();
     }
 
     @Override
     public int copying() {
-        return isLinked() ? copying : 0;
+        return isLinked() ? last.copying() : 0;
     }
 
     /**
@@ -435,7 +407,7 @@ public final class PeerLink implements Peer {
             otherSinceNanos = nowNanos;
             isOtherTold = false;
         }
-        if (isOtherTold || heardNanos - otherSinceNanos <= SILENCE_NANOS) {
+        if (isOtherTold || heardNanos() - otherSinceNanos <= SILENCE_NANOS) {
             return false;
         }
         isOtherTold = true;
@@ -462,7 +434,7 @@ public final class PeerLink implements Peer {
     }
 
     public long heardNanos() {
-        return heardNanos;
+        return last.nanos();
     }
 
     /** Ends the link. Returns false if there was none, for the same reason. */
