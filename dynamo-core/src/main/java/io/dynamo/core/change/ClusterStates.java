@@ -1,6 +1,7 @@
 package io.dynamo.core.change;
 
 import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.StoredClusterState;
@@ -14,6 +15,11 @@ import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.wire.MembershipProtocol.Ballot;
+import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import java.util.Arrays;
@@ -44,12 +50,14 @@ public final class ClusterStates {
     private final Paxos paxos;
     private final Consumer<String> admit;
     private final Proposer proposer;
+    private final JoinRequestHandler joins;
     private final boolean wasRemoved;
     private volatile ClusterState present;
     private ClusterState latest;
     private BooleanSupplier isCatchingUp = () -> true;
     // A state is being brought into use; the next one waits.
     private boolean isBusy;
+    private boolean hasWarned;
 
     /**
      * Starts with the stored state.
@@ -66,6 +74,7 @@ public final class ClusterStates {
         this.paxos = new Paxos(services, links);
         this.admit = admit;
         this.proposer = new Proposer(services, this);
+        this.joins = new JoinRequestHandler(services, all, this);
         this.wasRemoved = meta.contains(MetaKey.REMOVED);
         this.present = withStores(stored);
         this.latest = present;
@@ -155,12 +164,70 @@ public final class ClusterStates {
         link.sendUnlinked(JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 
-    /** Handles the state of a member, and answers if this node knows a later one. */
-    void learn(PeerLink from, ClusterState state) {
-        if (isAfter(latest, state)) {
-            tell(from);
+    /** Handles a message about cluster states; returns false if it is of another kind. */
+    public boolean handle(String from, Message message) {
+        PeerLink link = links.get(from);
+        if (message instanceof JoinRequest request) {
+            joins.answer(from, request);
+        } else if (message instanceof ClusterStateMessage state) {
+            learn(from, state);
+        } else if (message instanceof Ballot ballot) {
+            if (link != null) {
+                paxos.onBallot(ballot, present, link::send);
+            }
+        } else if (message instanceof BallotResponse response) {
+            paxos.onResponse(from, response, present);
         } else {
-            follow(state, from.id());
+            return false;
+        }
+        return true;
+    }
+
+    /** Follows the state of another node, or answers if this node knows a later one. */
+    private void learn(String from, ClusterStateMessage message) {
+        PeerLink link = links.get(from);
+        boolean isOwnCluster =
+                message.cluster().equals(services.settings().cluster().name());
+        if (!isOwnCluster || !message.refusal().isEmpty()) {
+            return;
+        }
+        try {
+            if (link == null) {
+                learnFromStranger(from, message);
+                return;
+            }
+            ClusterState state = ClusterStateCodec.decode(message.state());
+            if (!present.isRelated(state)) {
+                warnOfOtherCluster(link, state);
+            } else if (isAfter(latest, state)) {
+                tell(link);
+            } else {
+                follow(state, from);
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.warn("node {}: ignored a message from {}: {}", services.id(), link, e.getMessage());
+        }
+    }
+
+    /** As for a node that wants to join, the certificate of a client is not enough. */
+    private void learnFromStranger(String from, ClusterStateMessage message) {
+        NodeSettings.Cluster cluster = services.settings().cluster();
+        boolean needsSecret = all.transport().isAuthenticated() && !cluster.hasOwnSecret();
+        if (isAlone() && !needsSecret && JoinProof.isSigned(cluster, message)) {
+            returnTo(ClusterStateCodec.decode(message.state()), from);
+        }
+    }
+
+    private void warnOfOtherCluster(PeerLink link, ClusterState state) {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "node {}: ignored {} of another cluster with the name {}, which {} belongs to: give each"
+                            + " cluster its own cluster.name",
+                    services.id(),
+                    state,
+                    services.settings().cluster().name(),
+                    link);
         }
     }
 
@@ -213,7 +280,7 @@ public final class ClusterStates {
     }
 
     /** Returns whether this node has never known another member. */
-    boolean isAlone() {
+    private boolean isAlone() {
         return latest.number() == 0 && latest.members().size() == 1;
     }
 
@@ -221,7 +288,7 @@ public final class ClusterStates {
      * Lets a node that is alone return to a cluster, if it was the first member of that: then it has lost its disk. It copies
      * its data from the others, once one of them has told it so, and hands off what it has accepted alone.
      */
-    void returnTo(ClusterState state, String toldBy) {
+    private void returnTo(ClusterState state, String toldBy) {
         String self = services.id();
         // Stored first: it must never pass for an owner that has its data.
         if (state.beganWith(self) && services.recovery().markUnknown()) {

@@ -39,9 +39,9 @@ final class JoinRequestHandler {
     private final ClusterStates states;
     private long refusedNanos;
 
-    JoinRequestHandler(NodeServices services, List<Handshake.Setting> agreed, Links links, ClusterStates states) {
+    JoinRequestHandler(NodeServices services, Links links, ClusterStates states) {
         this.services = services;
-        this.agreed = agreed;
+        this.agreed = SharedSettings.of(services.settings());
         this.links = links;
         this.states = states;
         this.refusedNanos = services.runtime().nanoTime() - REFUSAL_NANOS;

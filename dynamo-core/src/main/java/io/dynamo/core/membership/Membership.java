@@ -2,7 +2,6 @@ package io.dynamo.core.membership;
 
 import io.dynamo.api.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
-import io.dynamo.core.change.StateMessageHandler;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.link.DetectorState;
 import io.dynamo.core.link.FailureDetector;
@@ -68,7 +67,6 @@ public final class Membership {
     private final DirectoryHighWaterMarks directoryHighWaterMarks;
     private final StaleDiskDetector staleDisk;
     private final HandshakePolicy handshakePolicy;
-    private final StateMessageHandler stateMessages;
     // Since when this node has received heartbeats without a pause.
     private volatile long listeningNanos;
     private volatile boolean isClosed;
@@ -102,7 +100,6 @@ public final class Membership {
         this.heartbeats = new Heartbeats(services, session, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
                 services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::present);
-        this.stateMessages = new StateMessageHandler(services, agreed, all, states);
     }
 
     /**
@@ -319,7 +316,7 @@ public final class Membership {
     public void onMessage(Envelope envelope) {
         Message message = envelope.message();
         PeerLink link = links.get(envelope.from());
-        if (stateMessages.handle(envelope.from(), message) || link == null) {
+        if (states.handle(envelope.from(), message) || link == null) {
             return;
         }
         link.setPlacement(envelope.placement());

@@ -118,7 +118,7 @@ public final class NodeCore {
         services.recovery().onRecoveryNeeded(lanes::startRecovery);
         membership.start(lanes::returned, lanes::backgroundReport, health::isCatchingUp);
         lanes.startAntiEntropy();
-        new WriteIdExpiry(runtime(), settings().requests(), lanes, () -> isClosed).begin();
+        lanes.expireWriteIds(() -> isClosed);
     }
 
     /**
@@ -344,7 +344,7 @@ public final class NodeCore {
     public CompletableFuture<Void> drain(long limitNanos) {
         isClosed = true;
         CompletableFuture<Void> drained = new CompletableFuture<>();
-        NodeDrain.begin(runtime(), lanes.all(), limitNanos, drained);
+        lanes.drain(runtime().nanoTime() + limitNanos, () -> drained.complete(null));
         return drained.thenRun(membership::close);
     }
 

@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,11 +60,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the lanes of a node, and starts background work on each of them. Thread: any. */
+/** Creates the lanes of a node, and starts and stops the work on each of them. Thread: any. */
 final class NodeLanes implements Lanes {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLanes.class);
     private static final int LANES_MAX = 256;
+    private static final long DRAIN_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeServices node;
@@ -355,10 +357,49 @@ final class NodeLanes implements Lanes {
                 .anyMatch(member -> member.id().equals(id));
     }
 
-    /** Deletes the write ids from before a time, and from after another. */
-    void forgetWriteIds(long before, long after) {
-        for (NodeLane lane : lanes) {
-            lane.lane().execute(() -> lane.data().replica().forgetWriteIds(before, after));
+    /**
+     * Deletes expired write ids, once in every retry window ({@code write-id.retention}), and those from so far in the
+     * future that only a wrong clock can have made them.
+     */
+    void expireWriteIds(BooleanSupplier isClosed) {
+        if (isClosed.getAsBoolean()) {
+            return;
         }
+        long windowMillis = node.settings().requests().idTtl().toMillis();
+        long skewMillis = node.settings().requests().clockSkewMax().toMillis();
+        node.runtime().schedule(TimeUnit.MILLISECONDS.toNanos(windowMillis), () -> {
+            long now = node.runtime().wallMillis();
+            onEach(lane ->
+                    lane.data().replica().forgetWriteIds(now - 2 * windowMillis, now + windowMillis + skewMillis));
+            expireWriteIds(isClosed);
+        });
+    }
+
+    /** Stops background work, and waits until no lane has pending requests. Those that are left at the deadline fail. */
+    void drain(long deadlineNanos, Runnable done) {
+        AtomicInteger pending = new AtomicInteger();
+        Runnable counted = countdown(lanes.size(), () -> {
+            if (pending.get() == 0 || node.runtime().nanoTime() >= deadlineNanos) {
+                closeCoordinators(done);
+            } else {
+                node.runtime().schedule(DRAIN_CHECK_NANOS, () -> drain(deadlineNanos, done));
+            }
+        });
+        onEach(lane -> {
+            // Background work continues after the next start.
+            lane.handoff().close();
+            lane.antiEntropy().close();
+            lane.purge().close();
+            pending.addAndGet(lane.requests().size());
+            counted.run();
+        });
+    }
+
+    private void closeCoordinators(Runnable done) {
+        Runnable closed = countdown(lanes.size(), done);
+        onEach(lane -> {
+            lane.coordinator().close();
+            closed.run();
+        });
     }
 }
