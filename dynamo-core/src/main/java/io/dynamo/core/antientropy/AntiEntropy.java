@@ -5,26 +5,19 @@ import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PartitionListener;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.Tombstones;
-import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
-import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
-import io.dynamo.core.wire.MerkleProtocol.LeafRequest;
-import io.dynamo.core.wire.MerkleProtocol.SubtreesRequest;
-import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs anti-entropy for the partitions of one lane (Dynamo §4.7): starts exchanges with other owners and answers
@@ -41,7 +34,6 @@ public final class AntiEntropy implements PartitionListener {
     final Tombstones tombstones;
     final PartitionTrees trees;
     final MerkleTreeScheduler treeScheduler;
-    private final TreeRequestHandler handler;
     private final ExchangeScheduler scheduler;
     private final PartitionRecovery recovery;
     private final SortedSet<Integer> partitions = new TreeSet<>();
@@ -67,7 +59,6 @@ public final class AntiEntropy implements PartitionListener {
         this.tombstones = tombstones;
         this.trees = trees;
         this.treeScheduler = new MerkleTreeScheduler(lane, trees, limiter);
-        this.handler = new TreeRequestHandler(this);
         this.scheduler = new ExchangeScheduler(this, requests.number());
         this.recovery = new PartitionRecovery(this, scheduler);
     }
@@ -125,25 +116,9 @@ public final class AntiEntropy implements PartitionListener {
         return recovery.waitingFor();
     }
 
-    /**
-     * Answers a request of another owner.
-     *
-     * @param from the owner
-     * @param key the key of the request, if it has one
-     * @param request the request
-     */
-    public void answer(Peer from, @Nullable StoredKey key, Message.Request request) {
-        if (request instanceof CompareTreesRequest compare) {
-            handler.compare(from, compare);
-        } else if (request instanceof SubtreesRequest subtrees) {
-            handler.subtrees(from, subtrees);
-        } else if (request instanceof LeafRequest leaf) {
-            handler.leaves(from, leaf);
-        } else if (request instanceof RangeRequest range) {
-            handler.range(from, range);
-        } else if (key != null && request instanceof CompareRecordRequest compare) {
-            handler.record(from, key, compare);
-        }
+    /** Registers the handlers for the requests of other owners. */
+    public void register(RequestHandlers handlers) {
+        new TreeRequestHandler(this).register(handlers);
     }
 
     /**

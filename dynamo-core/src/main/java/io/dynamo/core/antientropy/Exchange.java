@@ -6,7 +6,6 @@ import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.peer.PeerRequest;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesResponse;
@@ -116,8 +115,7 @@ final class Exchange {
         here = antiEntropy.summary(own, partition, peer.id());
         hashes += roots.size();
         calls.ask(
-                (id, micros) ->
-                        new CompareTreesRequest(id, partition, Digest.FORMAT, roots, mode == Mode.REBUILD, micros),
+                new CompareTreesRequest(partition, Digest.FORMAT, roots, mode == Mode.REBUILD),
                 CompareTreesResponse.class,
                 response -> compared(response, mode));
     }
@@ -235,29 +233,26 @@ final class Exchange {
                 && treeNodeIds.size() < SubtreesRequest.PREFIXES_MAX) {
             treeNodeIds.add(inner.remove().treeNodeId());
         }
-        ask(
-                (id, micros) -> new SubtreesRequest(id, store, partition, treeNodeIds, micros),
-                SubtreesResponse.class,
-                response -> {
-                    if (response.nodes().isEmpty()) {
-                        end(State.BUSY, 0);
-                    } else {
-                        response.nodes().forEach(this::take);
-                        next();
-                    }
-                });
+        ask(new SubtreesRequest(store, partition, treeNodeIds), SubtreesResponse.class, response -> {
+            if (response.nodes().isEmpty()) {
+                end(State.BUSY, 0);
+            } else {
+                response.nodes().forEach(this::take);
+                next();
+            }
+        });
     }
 
     private void askLeaves(Place place, byte[] after) {
         ask(
-                (id, micros) -> new LeafRequest(id, place.store(), partition, place.treeNodeId(), after, PAGE, micros),
+                new LeafRequest(place.store(), partition, place.treeNodeId(), after, PAGE),
                 LeafResponse.class,
                 response -> compareLeaves(place, after, response));
     }
 
-    private <T extends Message.Response> void ask(PeerRequest.Factory factory, Class<T> type, Consumer<T> taken) {
+    private <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> taken) {
         questions++;
-        calls.ask(factory, type, response -> {
+        calls.ask(request, type, response -> {
             questions--;
             taken.accept(response);
         });

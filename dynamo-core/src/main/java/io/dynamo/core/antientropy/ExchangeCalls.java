@@ -32,12 +32,12 @@ final class ExchangeCalls {
     }
 
     /** Sends a request until it is answered; any response of another type ends the exchange. */
-    <T extends Message.Response> void ask(PeerRequest.Factory factory, Class<T> type, Consumer<T> taken) {
-        once(factory, response -> {
+    <T extends Message.Response> void ask(Message.Request request, Class<T> type, Consumer<T> taken) {
+        once(request, response -> {
             if (type.isInstance(response)) {
                 taken.accept(type.cast(response));
             } else if (response == null) {
-                ask(factory, type, taken);
+                ask(request, type, taken);
             } else {
                 givenUp.run();
             }
@@ -45,12 +45,12 @@ final class ExchangeCalls {
     }
 
     /** Sends a request once. The response is null after a timeout; nothing is called once the exchange has ended. */
-    void once(PeerRequest.Factory factory, Consumer<Message.@Nullable Response> answer) {
+    void once(Message.Request request, Consumer<Message.@Nullable Response> answer) {
         if (hasEnded) {
             return;
         }
         PeerRequest[] requests = new PeerRequest[1];
-        requests[0] = PeerRequest.ask(pending, peer, factory, response -> {
+        requests[0] = PeerRequest.ask(pending, peer, request, response -> {
             open.remove(requests[0]);
             if (hasEnded) {
                 return;

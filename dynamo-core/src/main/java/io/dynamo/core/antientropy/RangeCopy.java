@@ -61,9 +61,7 @@ final class RangeCopy {
         } else if (limiter.take(REQUEST_BYTES)) {
             String store = stores.element();
             calls.ask(
-                    (id, micros) -> new RangeRequest(id, store, partition, from, micros),
-                    RangeResponse.class,
-                    range -> merge(store, range, room));
+                    new RangeRequest(store, partition, from), RangeResponse.class, range -> merge(store, range, room));
         } else {
             calls.release(room);
             goOnIn(limiter.turnNanos(REQUEST_BYTES));

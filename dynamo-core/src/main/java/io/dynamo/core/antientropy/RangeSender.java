@@ -1,6 +1,6 @@
 package io.dynamo.core.antientropy;
 
-import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
@@ -26,16 +26,16 @@ final class RangeSender {
     static final int BYTES_MAX = 256 << 10;
 
     private final AntiEntropy antiEntropy;
-    private final Peer to;
+    private final Caller caller;
     private final RangeRequest request;
     private final List<StoredKey> keys = new ArrayList<>();
     private byte[] next = new byte[0];
     // Records that are still being read, plus one until all reads have begun.
     private int pending = 1;
 
-    RangeSender(AntiEntropy antiEntropy, Peer to, RangeRequest request) {
+    RangeSender(AntiEntropy antiEntropy, Caller caller, RangeRequest request) {
         this.antiEntropy = antiEntropy;
-        this.to = to;
+        this.caller = caller;
         this.request = request;
     }
 
@@ -82,10 +82,8 @@ final class RangeSender {
 
     private void countDown(RangeResponse.Entry[] entries) {
         if (--pending == 0) {
-            to.send(new RangeResponse(
-                    request.request(),
-                    Arrays.stream(entries).filter(Objects::nonNull).toList(),
-                    next));
+            caller.reply(new RangeResponse(
+                    Arrays.stream(entries).filter(Objects::nonNull).toList(), next));
         }
     }
 }

@@ -124,7 +124,7 @@ final class RecordSync {
                 } else {
                     VersionSet known = set.withoutValues();
                     requests.once(
-                            (id, micros) -> new CompareRecordRequest(id, key.store(), key.key(), known, micros),
+                            new CompareRecordRequest(key.store(), key.key(), known),
                             response -> compared(key, set, response));
                 }
             });
@@ -184,8 +184,7 @@ final class RecordSync {
             StoredKey key = missed.key();
             PurgeRequest.Item item = new PurgeRequest.Item(key.key(), missed.digest(), missed.entries());
             requests.once(
-                    (id, micros) -> new PurgeRequest(
-                            id, PurgeRequest.Step.COMMIT, key.partition(), 0, key.store(), List.of(item), micros),
+                    new PurgeRequest(PurgeRequest.Step.COMMIT, key.partition(), 0, key.store(), List.of(item)),
                     response -> {
                         if (response instanceof PurgeResponse) {
                             isRepaired();
@@ -224,15 +223,13 @@ final class RecordSync {
                 }
                 limiter().pay(set.encodedBytes());
                 room.add(set.encodedBytes());
-                requests.once(
-                        (id, micros) -> new PutReplicaRequest(id, key.store(), key.key(), set, false, micros),
-                        response -> {
-                            if (response instanceof PutReplicaResponse) {
-                                isRepaired();
-                            } else {
-                                failedThere();
-                            }
-                        });
+                requests.once(new PutReplicaRequest(key.store(), key.key(), set, false), response -> {
+                    if (response instanceof PutReplicaResponse) {
+                        isRepaired();
+                    } else {
+                        failedThere();
+                    }
+                });
             });
         }
 

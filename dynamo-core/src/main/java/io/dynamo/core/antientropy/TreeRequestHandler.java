@@ -4,7 +4,9 @@ import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.tombstone.Tombstones;
 import io.dynamo.core.versioning.VersionSet;
@@ -18,7 +20,6 @@ import io.dynamo.core.wire.MerkleProtocol.LeafResponse;
 import io.dynamo.core.wire.MerkleProtocol.SubtreesRequest;
 import io.dynamo.core.wire.MerkleProtocol.SubtreesResponse;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
-import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
@@ -36,8 +37,12 @@ final class TreeRequestHandler {
         this.antiEntropy = antiEntropy;
     }
 
-    void compare(Peer from, CompareTreesRequest request) {
-        from.send(compared(from, request));
+    void register(RequestHandlers handlers) {
+        handlers.on(CompareTreesRequest.class, (caller, request) -> caller.reply(compared(caller.peer(), request)));
+        handlers.on(SubtreesRequest.class, this::subtrees);
+        handlers.on(LeafRequest.class, this::leaves);
+        handlers.on(RangeRequest.class, this::range);
+        handlers.onKey(CompareRecordRequest.class, this::record);
     }
 
     private CompareTreesResponse compared(Peer from, CompareTreesRequest request) {
@@ -69,17 +74,17 @@ final class TreeRequestHandler {
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
         // The empty name stands for all stores that the configuration does not name.
         boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
-        return new CompareTreesResponse(request.request(), state, differing, isRecovering, summary);
+        return new CompareTreesResponse(state, differing, isRecovering, summary);
     }
 
-    void subtrees(Peer from, SubtreesRequest request) {
+    private void subtrees(Caller caller, SubtreesRequest request) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
         List<TreeNode> nodes = new ArrayList<>(request.treeNodeIds().size());
         if (own != null) {
             MerkleTree tree = own.get(request.store());
             request.treeNodeIds().forEach(treeNodeId -> nodes.add(node(request.store(), tree, treeNodeId)));
         }
-        from.send(new SubtreesResponse(request.request(), nodes));
+        caller.reply(new SubtreesResponse(nodes));
     }
 
     private static TreeNode node(String store, @Nullable MerkleTree tree, TreeNodeId treeNodeId) {
@@ -89,7 +94,7 @@ final class TreeRequestHandler {
                 tree == null || tree.level() <= treeNodeId.depth() ? List.of() : List.of(tree.children(treeNodeId)));
     }
 
-    void leaves(Peer from, LeafRequest request) {
+    private void leaves(Caller caller, LeafRequest request) {
         try {
             PartitionTrees.Page page = antiEntropy.trees.page(
                     request.store(), request.partition(), request.treeNodeId(), request.after(), request.limit());
@@ -97,49 +102,45 @@ final class TreeRequestHandler {
             page.leaves()
                     .forEach(leaf ->
                             entries.add(new LeafResponse.Entry(leaf.key().key(), leaf.digest())));
-            from.send(new LeafResponse(request.request(), entries, page.more()));
+            caller.reply(new LeafResponse(entries, page.more()));
         } catch (StorageException e) {
-            refuse(from, request.request(), e);
+            caller.reject(e);
         }
     }
 
-    void range(Peer from, RangeRequest request) {
+    private void range(Caller caller, RangeRequest request) {
         try {
-            new RangeSender(antiEntropy, from, request).send();
+            new RangeSender(antiEntropy, caller, request).send();
         } catch (StorageException e) {
-            refuse(from, request.request(), e);
+            caller.reject(e);
         }
     }
 
-    void record(Peer from, StoredKey key, CompareRecordRequest request) {
+    private void record(Caller caller, StoredKey key, CompareRecordRequest request) {
         antiEntropy.replica.inspect(key, (set, failure) -> {
             if (set == null) {
-                refuse(from, request.request(), failure);
+                caller.reject(failure);
                 return;
             }
             try {
                 antiEntropy.trees.mend(key, set);
             } catch (StorageException e) {
-                refuse(from, request.request(), e);
+                caller.reject(e);
                 return;
             }
             Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, set, request.known());
             if (missed != null) {
-                from.send(CompareRecordResponse.removed(request.request(), missed.entries()));
+                caller.reply(CompareRecordResponse.removed(missed.entries()));
                 return;
             }
             boolean wanted = lacks(set, request.known());
             VersionSet told = lacks(request.known(), set) ? set : VersionSet.EMPTY;
-            from.send(new CompareRecordResponse(request.request(), told, wanted));
+            caller.reply(new CompareRecordResponse(told, wanted));
         });
     }
 
     /** Returns whether merging {@code more} into {@code less} would change {@code less}. */
     static boolean lacks(VersionSet less, VersionSet more) {
         return less.merge(more) != less;
-    }
-
-    private static void refuse(Peer from, long request, @Nullable StorageException failure) {
-        from.send(new Rejection(request, Rejection.Reason.STORAGE_FAILED, String.valueOf(failure)));
     }
 }

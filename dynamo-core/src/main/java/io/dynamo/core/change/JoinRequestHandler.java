@@ -145,6 +145,6 @@ final class JoinRequestHandler {
     }
 
     private void send(Address to, ClusterStateMessage message) {
-        links.transport().send(to, new MessageFrame(new Envelope(services.id(), 0, 0, message)));
+        links.transport().send(to, new MessageFrame(new Envelope(services.id(), message)));
     }
 }

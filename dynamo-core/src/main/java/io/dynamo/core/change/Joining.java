@@ -57,7 +57,7 @@ public final class Joining implements Transport.Receiver {
                 SharedSettings.of(settings),
                 Incarnation.tagOf(directory),
                 JoinProof.of(settings.cluster(), settings.nodeId()));
-        this.request = new MessageFrame(new Envelope(settings.nodeId(), 0, 0, message));
+        this.request = new MessageFrame(new Envelope(settings.nodeId(), message));
     }
 
     /**

@@ -183,7 +183,7 @@ final class Paxos {
      *
      * @param present this node's state
      */
-    void onBallot(Ballot ballot, ClusterState present, Consumer<Message> answer) {
+    void onBallot(Ballot ballot, ClusterState present, Consumer<Message.Notice> answer) {
         if (ballot.number() != present.number() + 1) {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;

@@ -1,109 +1,240 @@
 package io.dynamo.core.codec;
 
-import com.google.protobuf.ByteString;
+import static io.dynamo.core.codec.Fields.map;
+import static io.dynamo.core.codec.Fields.wrap;
+
 import io.dynamo.core.codec.proto.Wire;
+import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
+import io.dynamo.core.datadir.PurgeProgress;
+import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
-import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
+import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.spi.Address;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
-/** Encodes the messages about members and cluster states. */
+/** Encodes the messages about members: heartbeats, probes, gossip and changes of the cluster state. */
 final class MembershipCodec {
+
+    static final List<Row> ROWS = List.of(
+            Row.of(
+                    MessageCase.HANDSHAKE,
+                    Handshake.class,
+                    (out, handshake) -> out.setHandshake(encode(handshake)),
+                    Wire.Envelope::getHandshake,
+                    MembershipCodec::decode),
+            Row.of(
+                    MessageCase.HANDSHAKE_RESPONSE,
+                    HandshakeResponse.class,
+                    (out, response) -> out.setHandshakeResponse(Wire.HandshakeResponse.newBuilder()
+                            .setAccepted(response.verdict().accepted())
+                            .setFatal(response.verdict().fatal())
+                            .setDataLost(response.verdict().dataLost())
+                            .setRolledBack(response.verdict().rolledBack())
+                            .setReason(response.verdict().reason())
+                            .setHandshake(encode(response.handshake()))
+                            .setAnswered(response.answered())
+                            .setNumber(response.number())),
+                    Wire.Envelope::getHandshakeResponse,
+                    in -> new HandshakeResponse(
+                            new HandshakeResponse.Verdict(
+                                    in.getAccepted(),
+                                    in.getFatal(),
+                                    in.getDataLost(),
+                                    in.getRolledBack(),
+                                    ForeignText.shown(in.getReason())),
+                            decode(in.getHandshake()),
+                            in.getAnswered(),
+                            in.getNumber())),
+            Row.of(
+                    MessageCase.PROBE,
+                    ProbeRequest.class,
+                    (out, probe) -> out.setProbe(Wire.ProbeRequest.newBuilder().setPartition(probe.partition())),
+                    Wire.Envelope::getProbe,
+                    in -> new ProbeRequest(in.getPartition())),
+            Row.of(
+                    MessageCase.PROBE_RESPONSE,
+                    ProbeResponse.class,
+                    (out, probe) -> out.setProbeResponse(Wire.ProbeResponse.newBuilder()),
+                    Wire.Envelope::getProbeResponse,
+                    in -> new ProbeResponse()),
+            Row.of(
+                    MessageCase.GOSSIP,
+                    GossipMessage.class,
+                    (out, gossip) -> out.setGossip(
+                            Wire.Gossip.newBuilder().setTable(gossip.table()).setClusterState(gossip.clusterState())),
+                    Wire.Envelope::getGossip,
+                    in -> new GossipMessage(in.getTable(), in.getClusterState())),
+            Row.of(
+                    MessageCase.DIRECTORY_TABLE,
+                    DirectoryTableMessage.class,
+                    (out, message) -> out.setDirectoryTable(Wire.DirectoryTable.newBuilder()
+                            .setTable(wrap(message.table()))
+                            .setAnswer(message.isAnswer())),
+                    Wire.Envelope::getDirectoryTable,
+                    in -> new DirectoryTableMessage(in.getTable().toByteArray(), in.getAnswer())),
+            Row.of(
+                    MessageCase.CLUSTER_STATE,
+                    ClusterStateMessage.class,
+                    (out, message) -> out.setClusterState(Wire.ClusterState.newBuilder()
+                            .setCluster(message.cluster())
+                            .setState(wrap(message.state()))
+                            .setRefusal(message.refusal())
+                            .setProof(wrap(message.proof()))),
+                    Wire.Envelope::getClusterState,
+                    in -> new ClusterStateMessage(
+                            in.getCluster(),
+                            in.getState().toByteArray(),
+                            ForeignText.shown(in.getRefusal()),
+                            in.getProof().toByteArray())),
+            Row.of(
+                    MessageCase.BALLOT,
+                    Ballot.class,
+                    (out, ballot) -> out.setBallot(Wire.Ballot.newBuilder()
+                            .setNumber(ballot.number())
+                            .setRound(ballot.round())
+                            .setState(wrap(ballot.state()))),
+                    Wire.Envelope::getBallot,
+                    in -> new Ballot(
+                            in.getNumber(), in.getRound(), in.getState().toByteArray())),
+            Row.of(
+                    MessageCase.BALLOT_RESPONSE,
+                    BallotResponse.class,
+                    (out, response) -> out.setBallotResponse(Wire.BallotResponse.newBuilder()
+                            .setNumber(response.number())
+                            .setRound(response.round())
+                            .setHasState(response.hasState())
+                            .setPromised(response.promised())
+                            .setAcceptedRound(response.acceptedRound())
+                            .setAccepted(wrap(response.accepted()))),
+                    Wire.Envelope::getBallotResponse,
+                    in -> new BallotResponse(
+                            in.getNumber(),
+                            in.getRound(),
+                            in.getHasState(),
+                            in.getPromised(),
+                            in.getAcceptedRound(),
+                            in.getAccepted().toByteArray())),
+            Row.of(
+                    MessageCase.JOIN,
+                    JoinRequest.class,
+                    (out, join) -> out.setJoin(Wire.JoinRequest.newBuilder()
+                            .setCluster(join.cluster())
+                            .setHost(join.address().host())
+                            .setPort(join.address().port())
+                            .setWeight(join.weight())
+                            .setZone(join.zone())
+                            .addAllSettings(map(join.settings(), MembershipCodec::encode))
+                            .setDirectory(join.directory())
+                            .setProof(wrap(join.proof()))),
+                    Wire.Envelope::getJoin,
+                    in -> new JoinRequest(
+                            in.getCluster(),
+                            new Address(in.getHost(), in.getPort()),
+                            in.getWeight(),
+                            in.getZone(),
+                            map(in.getSettingsList(), MembershipCodec::decode),
+                            in.getDirectory(),
+                            in.getProof().toByteArray())));
 
     private MembershipCodec() {}
 
-    static void encode(Wire.Envelope.Builder out, Message message) {
-        if (message instanceof GossipMessage gossip) {
-            out.setGossip(Wire.Gossip.newBuilder().setTable(gossip.table()).setClusterState(gossip.clusterState()));
-        } else if (message instanceof DirectoryTableMessage told) {
-            out.setDirectoryTable(Wire.DirectoryTable.newBuilder()
-                    .setTable(MessageCodec.wrap(told.table()))
-                    .setAnswer(told.isAnswer()));
-        } else if (message instanceof ClusterStateMessage told) {
-            out.setClusterState(Wire.ClusterState.newBuilder()
-                    .setCluster(told.cluster())
-                    .setState(MessageCodec.wrap(told.state()))
-                    .setRefusal(told.refusal())
-                    .setProof(MessageCodec.wrap(told.proof())));
-        } else if (message instanceof Ballot ballot) {
-            out.setBallot(Wire.Ballot.newBuilder()
-                    .setNumber(ballot.number())
-                    .setRound(ballot.round())
-                    .setState(MessageCodec.wrap(ballot.state())));
-        } else if (message instanceof BallotResponse response) {
-            out.setBallotResponse(Wire.BallotResponse.newBuilder()
-                    .setNumber(response.number())
-                    .setRound(response.round())
-                    .setHasState(response.hasState())
-                    .setPromised(response.promised())
-                    .setAcceptedRound(response.acceptedRound())
-                    .setAccepted(MessageCodec.wrap(response.accepted())));
-        } else if (message instanceof JoinRequest join) {
-            Wire.JoinRequest.Builder body = Wire.JoinRequest.newBuilder()
-                    .setCluster(join.cluster())
-                    .setHost(join.address().host())
-                    .setPort(join.address().port())
-                    .setWeight(join.weight())
-                    .setZone(join.zone())
-                    .setDirectory(join.directory())
-                    .setProof(MessageCodec.wrap(join.proof()));
-            join.settings()
-                    .forEach(setting -> body.addSettings(
-                            Wire.Setting.newBuilder().setName(setting.name()).setValue(setting.value())));
-            out.setJoin(body);
+    private static Wire.Handshake.Builder encode(Handshake handshake) {
+        Handshake.DirectoryState state = handshake.state();
+        Wire.Handshake.Builder out = Wire.Handshake.newBuilder()
+                .setCluster(handshake.cluster())
+                .setProtocol(handshake.protocol())
+                .setDirectory(wrap(handshake.directory()))
+                .setSession(handshake.session())
+                .addAllSettings(map(handshake.settings(), MembershipCodec::encode))
+                .setNumber(handshake.number())
+                .setStartedMillis(state.startedMillis())
+                .setCommits(state.commits())
+                .setRolledBack(state.rolledBack())
+                .setLinked(state.isLinked())
+                .addAllPurgeProgress(map(state.progress(), MembershipCodec::encode))
+                .setShare(handshake.background().share())
+                .setWorking(handshake.background().isWorking())
+                .setCatchingUp(handshake.isCatchingUp())
+                .setClusterState(handshake.clusterState())
+                .setCopying(handshake.copying());
+        Address address = handshake.address();
+        if (address != null) {
+            out.setHost(address.host()).setPort(address.port());
         }
+        return state.checkpoint().equals(StartupCheckpoint.NOTHING)
+                ? out
+                : out.setStartupCheckpoint(encode(state.checkpoint()));
     }
 
-    /** Returns null if the message is of another kind. */
-    static @Nullable Message decode(Wire.Envelope in) {
-        return switch (in.getMessageCase()) {
-            case GOSSIP ->
-                new GossipMessage(in.getGossip().getTable(), in.getGossip().getClusterState());
-            case DIRECTORY_TABLE ->
-                new DirectoryTableMessage(
-                        bytes(in.getDirectoryTable().getTable()),
-                        in.getDirectoryTable().getAnswer());
-            case CLUSTER_STATE ->
-                new ClusterStateMessage(
-                        in.getClusterState().getCluster(),
-                        bytes(in.getClusterState().getState()),
-                        ForeignText.shown(in.getClusterState().getRefusal()),
-                        bytes(in.getClusterState().getProof()));
-            case BALLOT ->
-                new Ballot(
-                        in.getBallot().getNumber(),
-                        in.getBallot().getRound(),
-                        bytes(in.getBallot().getState()));
-            case BALLOT_RESPONSE ->
-                new BallotResponse(
-                        in.getBallotResponse().getNumber(),
-                        in.getBallotResponse().getRound(),
-                        in.getBallotResponse().getHasState(),
-                        in.getBallotResponse().getPromised(),
-                        in.getBallotResponse().getAcceptedRound(),
-                        bytes(in.getBallotResponse().getAccepted()));
-            case JOIN ->
-                new JoinRequest(
-                        in.getJoin().getCluster(),
-                        new Address(in.getJoin().getHost(), in.getJoin().getPort()),
-                        in.getJoin().getWeight(),
-                        in.getJoin().getZone(),
-                        in.getJoin().getSettingsList().stream()
-                                .map(setting -> new Handshake.Setting(setting.getName(), setting.getValue()))
-                                .toList(),
-                        in.getJoin().getDirectory(),
-                        bytes(in.getJoin().getProof()));
-            default -> null;
-        };
+    private static Handshake decode(Wire.Handshake in) {
+        return new Handshake(
+                in.getCluster(),
+                in.getProtocol(),
+                in.getDirectory().toByteArray(),
+                in.getSession(),
+                map(in.getSettingsList(), MembershipCodec::decode),
+                in.getNumber(),
+                new Handshake.DirectoryState(
+                        in.getStartedMillis(),
+                        decode(in.getStartupCheckpoint()),
+                        in.getCommits(),
+                        in.getRolledBack(),
+                        in.getLinked(),
+                        map(in.getPurgeProgressList(), MembershipCodec::decode)),
+                new Handshake.Background(in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1, in.getWorking()),
+                in.getCatchingUp(),
+                in.getClusterState(),
+                in.getCopying(),
+                in.getHost().isEmpty() ? null : new Address(in.getHost(), in.getPort()));
     }
 
-    private static byte[] bytes(ByteString bytes) {
-        return bytes.toByteArray();
+    private static Wire.Setting encode(Handshake.Setting setting) {
+        return Wire.Setting.newBuilder()
+                .setName(setting.name())
+                .setValue(setting.value())
+                .build();
+    }
+
+    private static Handshake.Setting decode(Wire.Setting in) {
+        return new Handshake.Setting(in.getName(), in.getValue());
+    }
+
+    private static Wire.StartupCheckpoint.Builder encode(StartupCheckpoint checkpoint) {
+        return Wire.StartupCheckpoint.newBuilder()
+                .setStartedMillis(checkpoint.startedMillis())
+                .setCommits(checkpoint.commits())
+                .setUntoldMillis(checkpoint.untoldMillis())
+                .setUntoldCommits(checkpoint.untoldCommits())
+                .setSinceMillis(checkpoint.sinceMillis());
+    }
+
+    private static StartupCheckpoint decode(Wire.StartupCheckpoint in) {
+        return new StartupCheckpoint(
+                in.getStartedMillis(),
+                in.getCommits(),
+                in.getUntoldMillis(),
+                in.getUntoldCommits(),
+                in.getSinceMillis());
+    }
+
+    private static Wire.PurgeProgress encode(PurgeProgress progress) {
+        return Wire.PurgeProgress.newBuilder()
+                .setPartition(progress.partition())
+                .setVoted(progress.voted())
+                .setUntilMillis(progress.untilMillis())
+                .setOrdered(progress.ordered())
+                .build();
+    }
+
+    private static PurgeProgress decode(Wire.PurgeProgress in) {
+        return new PurgeProgress(in.getPartition(), in.getVoted(), in.getUntilMillis(), in.getOrdered());
     }
 }

@@ -1,78 +1,77 @@
 package io.dynamo.core.codec;
 
+import static io.dynamo.core.codec.Fields.map;
+import static io.dynamo.core.codec.Fields.set;
+import static io.dynamo.core.codec.Fields.wrap;
+
 import io.dynamo.core.codec.proto.Wire;
+import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import java.util.List;
 
 /** Encodes the messages with which partitions are measured and copied when they move. */
 final class TransferCodec {
 
+    static final List<Row> ROWS = List.of(
+            Row.of(
+                    MessageCase.SIZE,
+                    SizeRequest.class,
+                    (out, size) -> out.setSize(Wire.SizeRequest.newBuilder().setPartition(size.partition())),
+                    Wire.Envelope::getSize,
+                    in -> new SizeRequest(in.getPartition())),
+            Row.of(
+                    MessageCase.SIZE_RESPONSE,
+                    SizeResponse.class,
+                    (out, size) -> out.setSizeResponse(
+                            Wire.SizeResponse.newBuilder().addAllStores(map(size.stores(), TransferCodec::encode))),
+                    Wire.Envelope::getSizeResponse,
+                    in -> new SizeResponse(map(in.getStoresList(), TransferCodec::decode))),
+            Row.of(
+                    MessageCase.RANGE,
+                    RangeRequest.class,
+                    (out, range) -> out.setRange(Wire.RangeRequest.newBuilder()
+                            .setStore(range.store())
+                            .setPartition(range.partition())
+                            .setFrom(wrap(range.from()))),
+                    Wire.Envelope::getRange,
+                    in -> new RangeRequest(
+                            in.getStore(), in.getPartition(), in.getFrom().toByteArray())),
+            Row.of(
+                    MessageCase.RANGE_RESPONSE,
+                    RangeResponse.class,
+                    (out, range) -> out.setRangeResponse(Wire.RangeResponse.newBuilder()
+                            .addAllEntries(map(range.entries(), TransferCodec::encode))
+                            .setNext(wrap(range.next()))),
+                    Wire.Envelope::getRangeResponse,
+                    in -> new RangeResponse(
+                            map(in.getEntriesList(), TransferCodec::decode),
+                            in.getNext().toByteArray())));
+
     private TransferCodec() {}
 
-    static Wire.RangeRequest.Builder encode(RangeRequest range) {
-        return Wire.RangeRequest.newBuilder()
-                .setRequest(range.request())
-                .setStore(range.store())
-                .setPartition(range.partition())
-                .setFrom(MessageCodec.wrap(range.from()))
-                .setTimeoutMicros(range.timeoutMicros());
+    private static Wire.StoreSize encode(SizeResponse.StoreSize size) {
+        return Wire.StoreSize.newBuilder()
+                .setStore(size.store())
+                .setKeys(size.keys())
+                .setBytes(size.bytes())
+                .build();
     }
 
-    static RangeRequest decode(Wire.RangeRequest in) {
-        return new RangeRequest(
-                in.getRequest(), in.getStore(), in.getPartition(), in.getFrom().toByteArray(), in.getTimeoutMicros());
+    private static SizeResponse.StoreSize decode(Wire.StoreSize in) {
+        return new SizeResponse.StoreSize(in.getStore(), in.getKeys(), in.getBytes());
     }
 
-    static Wire.RangeResponse.Builder encode(RangeResponse range) {
-        Wire.RangeResponse.Builder out =
-                Wire.RangeResponse.newBuilder().setRequest(range.request()).setNext(MessageCodec.wrap(range.next()));
-        for (RangeResponse.Entry entry : range.entries()) {
-            out.addEntries(Wire.RangeEntry.newBuilder()
-                    .setKey(MessageCodec.wrap(entry.key()))
-                    .setSet(MessageCodec.wrap(entry.set().encoding())));
-        }
-        return out;
+    private static Wire.RangeEntry encode(RangeResponse.Entry entry) {
+        return Wire.RangeEntry.newBuilder()
+                .setKey(wrap(entry.key()))
+                .setSet(wrap(entry.set()))
+                .build();
     }
 
-    static RangeResponse decode(Wire.RangeResponse in) {
-        return new RangeResponse(
-                in.getRequest(),
-                in.getEntriesList().stream()
-                        .map(entry ->
-                                new RangeResponse.Entry(entry.getKey().toByteArray(), MessageCodec.set(entry.getSet())))
-                        .toList(),
-                in.getNext().toByteArray());
-    }
-
-    static Wire.SizeRequest.Builder encode(SizeRequest size) {
-        return Wire.SizeRequest.newBuilder()
-                .setRequest(size.request())
-                .setPartition(size.partition())
-                .setTimeoutMicros(size.timeoutMicros());
-    }
-
-    static SizeRequest decode(Wire.SizeRequest in) {
-        return new SizeRequest(in.getRequest(), in.getPartition(), in.getTimeoutMicros());
-    }
-
-    static Wire.SizeResponse.Builder encode(SizeResponse size) {
-        Wire.SizeResponse.Builder out = Wire.SizeResponse.newBuilder().setRequest(size.request());
-        for (SizeResponse.StoreSize store : size.stores()) {
-            out.addStores(Wire.StoreSize.newBuilder()
-                    .setStore(store.store())
-                    .setKeys(store.keys())
-                    .setBytes(store.bytes()));
-        }
-        return out;
-    }
-
-    static SizeResponse decode(Wire.SizeResponse in) {
-        return new SizeResponse(
-                in.getRequest(),
-                in.getStoresList().stream()
-                        .map(store -> new SizeResponse.StoreSize(store.getStore(), store.getKeys(), store.getBytes()))
-                        .toList());
+    private static RangeResponse.Entry decode(Wire.RangeEntry in) {
+        return new RangeResponse.Entry(in.getKey().toByteArray(), set(in.getSet()));
     }
 }

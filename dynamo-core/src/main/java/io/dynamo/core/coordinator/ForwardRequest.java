@@ -157,20 +157,20 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean send() {
         Peer peer = coordinators[place];
         boolean isLinked = peer.isLinked();
-        boolean sent = peer.send(new CoordinatePutRequest(
-                id,
-                store.name(),
-                key.key(),
-                new CoordinatePutRequest.Write(
-                        command.id(),
-                        command.seen(),
-                        command.blind(),
-                        command.seenTimestamp(),
-                        command.value(),
-                        plan.expiresAfterMillis()),
-                new CoordinatePutRequest.Quorum(plan.w(), plan.pw(), plan.durable()),
-                earlier(),
-                leftMicros()));
+        boolean sent = send(
+                peer,
+                new CoordinatePutRequest(
+                        store.name(),
+                        key.key(),
+                        new CoordinatePutRequest.Write(
+                                command.id(),
+                                command.seen(),
+                                command.blind(),
+                                command.seenTimestamp(),
+                                command.value(),
+                                plan.expiresAfterMillis()),
+                        new CoordinatePutRequest.Quorum(plan.w(), plan.pw(), plan.durable()),
+                        earlier()));
         if (sent) {
             sendsToThis++;
             wakeNanos = Math.min(deadlineNanos, home.runtime().nanoTime() + retryNanos);

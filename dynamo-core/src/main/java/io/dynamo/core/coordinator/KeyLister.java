@@ -96,7 +96,7 @@ public final class KeyLister {
                 return;
             }
             if (failed == null) {
-                answer.answer(new ListKeysResponse(0, List.of(entries), more), null);
+                answer.answer(new ListKeysResponse(List.of(entries), more), null);
             } else {
                 answer.answer(null, failed);
             }

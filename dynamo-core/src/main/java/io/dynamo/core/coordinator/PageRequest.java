@@ -49,7 +49,7 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        return new ListKeysRequest(id, store.name(), partition, after, KEYS_PER_PAGE, leftMicros());
+        return new ListKeysRequest(store.name(), partition, after, KEYS_PER_PAGE);
     }
 
     @Override

@@ -365,7 +365,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private boolean send(ReplicaCall call) {
-        boolean sent = call.peer.send(message(call));
+        boolean sent = send(call.peer, message(call));
         traceSent(call, sent);
         return sent;
     }

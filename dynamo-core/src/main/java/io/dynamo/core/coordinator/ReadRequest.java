@@ -119,7 +119,7 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        return new GetReplicaRequest(id, store.name(), key.key(), leftMicros(), Optional.ofNullable(repeated));
+        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated));
     }
 
     @Override
@@ -289,7 +289,7 @@ final class ReadRequest extends QuorumRequest {
                 }
             } else {
                 call.peer.send(
-                        new PutReplicaRequest(0, store.name(), key.key(), merged, false, TimeUnit.SECONDS.toMicros(1)));
+                        0, TimeUnit.SECONDS.toMicros(1), new PutReplicaRequest(store.name(), key.key(), merged, false));
             }
         }
     }

@@ -217,8 +217,7 @@ final class WriteRequest extends QuorumRequest {
         if (!call.isPrimary && call.hintFor.isEmpty()) {
             call.hintFor = missing();
         }
-        return new PutReplicaRequest(
-                id, store.name(), key.key(), set, isSyncedBy(call.peer), leftMicros(), forgotten, call.hintFor);
+        return new PutReplicaRequest(store.name(), key.key(), set, isSyncedBy(call.peer), forgotten, call.hintFor);
     }
 
     /**

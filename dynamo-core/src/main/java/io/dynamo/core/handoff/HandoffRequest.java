@@ -64,8 +64,7 @@ final class HandoffRequest extends PendingRequest {
     }
 
     private boolean send() {
-        return target.send(
-                new PutReplicaRequest(id, item.key().store(), item.key().key(), item.set(), isSynced, leftMicros()));
+        return send(target, new PutReplicaRequest(item.key().store(), item.key().key(), item.set(), isSynced));
     }
 
     private void sleep() {

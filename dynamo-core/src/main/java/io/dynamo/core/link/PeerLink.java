@@ -10,6 +10,7 @@ import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
 import java.time.Duration;
@@ -122,7 +123,7 @@ public final class PeerLink implements Peer {
 
     /** Answers a handshake, even if this node does not follow it to its address. */
     public void answer(Handshake handshake, HandshakeResponse response) {
-        sendTo(told(handshake), Incarnation.NONE, response);
+        sendTo(told(handshake), Incarnation.NONE, 0, 0, response);
     }
 
     /** Returns the address at which the member is reached. */
@@ -173,22 +174,41 @@ public final class PeerLink implements Peer {
     }
 
     @Override
-    public boolean send(Message message) {
+    public boolean send(long id, long timeoutMicros, Message.Request request) {
+        return sendLinked(id, timeoutMicros, request);
+    }
+
+    /** Sends a notice, if there is a link. */
+    public void send(Message.Notice notice) {
+        sendLinked(0, 0, notice);
+    }
+
+    @Override
+    public void reply(long id, Message.Response response) {
+        sendLinked(id, 0, response);
+    }
+
+    /** Sends a notice even without a link, such as a handshake. */
+    public void sendUnlinked(Message.Notice notice) {
+        sendTo(address, Incarnation.NONE, 0, 0, notice);
+    }
+
+    /** Rejects a request of a member that needs a new handshake. */
+    public void rejectUnlinked(long id, Rejection rejection) {
+        sendTo(address, Incarnation.NONE, id, 0, rejection);
+    }
+
+    private boolean sendLinked(long request, long timeoutMicros, Message message) {
         Incarnation known = incarnation();
-        return known.session() != 0 && sendTo(address, known, message);
+        return known.session() != 0 && sendTo(address, known, request, timeoutMicros, message);
     }
 
-    /** Sends without a link: for handshakes, and for rejections that ask for one. */
-    public boolean sendUnlinked(Message message) {
-        return sendTo(address, Incarnation.NONE, message);
-    }
-
-    private boolean sendTo(Address to, Incarnation receiver, Message message) {
+    private boolean sendTo(Address to, Incarnation receiver, long request, long timeoutMicros, Message message) {
         if (to.equals(ClusterState.NOWHERE)) {
             return false;
         }
-        Envelope envelope =
-                new Envelope(sender.id(), receiver.session(), sender.placement(), receiver.heard(), message);
+        Envelope envelope = new Envelope(
+                sender.id(), receiver.session(), sender.placement(), receiver.heard(), request, timeoutMicros, message);
         MessageFrame frame = new MessageFrame(envelope);
         Transport transport = sender.transport();
         return fits(frame, transport.maxFrameBytes()) && transport.send(to, frame);

@@ -9,6 +9,7 @@ import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
@@ -188,11 +189,11 @@ public final class Membership {
     private void probe(PeerLink link) {
         link.asked(services.runtime().nanoTime());
         long number = ++probes;
-        link.send(new ProbeRequest(
+        link.send(
                 number << Byte.SIZE | NO_LANE,
-                (int) (number % Integer.MAX_VALUE),
                 TimeUnit.NANOSECONDS.toMicros(
-                        services.settings().detector().suspectAfter().toNanos())));
+                        services.settings().detector().suspectAfter().toNanos()),
+                new ProbeRequest((int) (number % services.settings().cluster().partitions())));
     }
 
     /**
@@ -299,16 +300,6 @@ public final class Membership {
     }
 
     /**
-     * Returns whether a message is for {@link #onMessage}.
-     *
-     * @param message the message
-     * @return false if it is about keys
-     */
-    public static boolean isFor(Message message) {
-        return !(message instanceof Message.Request || message instanceof Message.Response);
-    }
-
-    /**
      * Handles a heartbeat, an answer to one, or a gossip message.
      *
      * @param envelope the message and its sender
@@ -406,16 +397,11 @@ public final class Membership {
         }
     }
 
-    /**
-     * Rejects a request because the sender needs a new handshake.
-     *
-     * @param to the sender
-     * @param rejection the reason
-     */
-    public void reject(Peer to, Rejection rejection) {
-        PeerLink link = links.get(to.id());
-        if (link != null && rejection.request() != 0) {
-            link.sendUnlinked(rejection);
+    /** Rejects a request because its sender needs a new handshake. */
+    public void reject(Caller caller, Rejection.Reason reason) {
+        PeerLink link = links.get(caller.peer().id());
+        if (link != null && caller.request() != 0) {
+            link.rejectUnlinked(caller.request(), new Rejection(reason, services.id()));
             link.sendUnlinked(heartbeats.next(link, false));
         }
     }

@@ -24,6 +24,7 @@ import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RoutingTable;
@@ -221,7 +222,7 @@ public final class NodeCore {
 
     private void receive(Envelope envelope) {
         Message message = envelope.message();
-        if (Membership.isFor(message)) {
+        if (message instanceof Message.Notice) {
             countDropped(services.control().offer(() -> membership.onMessage(envelope), queueMax()));
             return;
         }
@@ -232,7 +233,7 @@ public final class NodeCore {
         if (message instanceof Message.Response response) {
             onResponse(from, envelope, response);
         } else if (message instanceof Message.Request request) {
-            onRequest(from, envelope, request);
+            onRequest(new Caller(from, envelope.request(), envelope.timeoutMicros()), envelope, request);
         }
     }
 
@@ -241,19 +242,20 @@ public final class NodeCore {
             from.replied();
             return;
         }
-        int number = PendingRequests.laneOf(response.request());
+        int number = PendingRequests.laneOf(envelope.request());
         // A node that was just restarted does not know our session yet, but may reject our request.
         if (number < lanes.all().size()
                 && (envelope.session() == membership.session() || response instanceof Rejection)) {
             NodeLane lane = lanes.all().get(number);
             // Responses have extra room in the queue: the operations that fill the lane may be waiting for them.
             int answersMax = queueMax() + settings().limits().inFlightMax();
-            countDropped(lane.lane().offer(() -> lane.requests().onResponse(from, response), answersMax));
+            countDropped(lane.lane()
+                    .offer(() -> lane.requests().onResponse(from, envelope.request(), response), answersMax));
         }
     }
 
-    private void onRequest(Peer from, Envelope envelope, Message.Request request) {
-        if (!filter.admits(from, envelope, request)) {
+    private void onRequest(Caller caller, Envelope envelope, Message.Request request) {
+        if (!filter.admits(caller, envelope)) {
             return;
         }
         RequestTarget to = RequestTarget.of(request, partitions());
@@ -265,16 +267,16 @@ public final class NodeCore {
         Runnable task = () -> {
             // The owners may have changed since: what this node has compared with a new owner must stay complete.
             if (envelope.placement() != membership.placement()) {
-                filter.rejectPlacement(from, request);
+                filter.rejectPlacement(caller);
                 return;
             }
             // The sender has given up by now: skip the work, as it would only delay other requests.
-            if (runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(request.timeoutMicros())) {
-                lane.serve(from, to.key(), request);
+            if (runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros())) {
+                lane.handlers().serve(caller, to.key(), request);
             }
         };
         if (!lane.lane().offer(task, queueMax())) {
-            filter.onLaneFull(from, request, queueMax());
+            filter.onLaneFull(caller, request, queueMax());
         }
     }
 

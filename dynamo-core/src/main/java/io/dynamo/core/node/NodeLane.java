@@ -5,14 +5,11 @@ import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.peer.LaneRouting;
 import io.dynamo.core.peer.LaneServices;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.PurgeLane;
-import io.dynamo.core.wire.Message;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Groups a lane and the services whose state is confined to it. They serve the partitions of the lane.
@@ -21,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param data what this node stores of their keys
  * @param coordinator coordinates client requests
  * @param handoff delivers hints and missed writes
- * @param handler serves requests of other nodes
+ * @param handlers serve requests of other nodes
  * @param antiEntropy compares partitions with their other owners
  * @param purge removes tombstones
  * @param owned tells anti-entropy and purging which partitions this node owns
@@ -32,7 +29,7 @@ record NodeLane(
         LaneData data,
         Coordinator coordinator,
         Handoff handoff,
-        ReplicaRequestHandler handler,
+        RequestHandlers handlers,
         AntiEntropy antiEntropy,
         PurgeLane purge,
         OwnedPartitions owned) {
@@ -55,12 +52,5 @@ record NodeLane(
         routing.follow(table);
         data.replica().ownersChanged();
         data.replica().whenCommitted(done);
-    }
-
-    /** Serves a request of another node. */
-    void serve(Peer from, @Nullable StoredKey key, Message.Request request) {
-        if (!handler.serve(from, key, request) && !purge.answer(from, request)) {
-            antiEntropy.answer(from, key, request);
-        }
     }
 }

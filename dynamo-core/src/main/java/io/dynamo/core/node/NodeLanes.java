@@ -21,6 +21,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.ReplicaLookup;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.Replica;
@@ -130,9 +131,12 @@ final class NodeLanes implements Lanes {
                         requests::mayHold,
                         (key, beforeNanos) -> handoff.mayHold(key),
                         (key, beforeNanos) -> antiEntropy.isComparing(key.partition(), beforeNanos)));
-        ReplicaRequestHandler handler = new ReplicaRequestHandler(services, data.handoffs(), coordinator);
+        RequestHandlers handlers = new RequestHandlers();
+        new ReplicaRequestHandler(services, data.handoffs(), coordinator).register(handlers);
+        antiEntropy.register(handlers);
+        purge.register(handlers);
         OwnedPartitions owned = new OwnedPartitions(antiEntropy, purge);
-        return new NodeLane(services, routing, data, coordinator, handoff, handler, antiEntropy, purge, owned);
+        return new NodeLane(services, routing, data, coordinator, handoff, handlers, antiEntropy, purge, owned);
     }
 
     HintQuota hints() {

@@ -10,10 +10,13 @@ import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.handoff.PendingHandoffs;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.ReplicaLookup;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.replica.RecordPolicy;
@@ -22,7 +25,7 @@ import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
-import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
@@ -43,13 +46,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the get, put, list, size and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
  * §4.5).
  */
 final class ReplicaRequestHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRequestHandler.class);
 
     /** The most forwarded writes that each of the two tables below remembers. */
     private static final int COPIES_MAX = 1_024;
@@ -61,17 +67,15 @@ final class ReplicaRequestHandler {
     private final LaneServices services;
     // Forwarded writes that are pending or were refused. The network may deliver a request twice. If the first copy was
     // answered "not applied", the second must not apply it.
-    private final Map<Forwarded, Optional<CoordinatePutResponse>> forwarded = new Latest<>();
+    private final Map<Caller.Id, Optional<CoordinatePutResponse>> forwarded = new Latest<>();
     // Forwarded writes that were or may have been applied: a second copy must not be answered "not applied".
-    private final Map<Forwarded, Boolean> applied = new Latest<>();
+    private final Map<Caller.Id, Boolean> applied = new Latest<>();
 
-    private record Forwarded(String from, long request) {}
-
-    private static final class Latest<V> extends LinkedHashMap<Forwarded, V> {
+    private static final class Latest<V> extends LinkedHashMap<Caller.Id, V> {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Forwarded, V> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Caller.Id, V> eldest) {
             return size() > COPIES_MAX;
         }
     }
@@ -84,76 +88,82 @@ final class ReplicaRequestHandler {
         this.services = services;
     }
 
-    /** Serves a request; returns false if it is of another kind. */
-    boolean serve(Peer from, @Nullable StoredKey key, Message.Request request) {
-        if (request instanceof ListKeysRequest list) {
-            listKeys(from, list);
-        } else if (request instanceof ProbeRequest probe) {
-            ProbeRequestHandler.answer(services.engine(), from, probe);
-        } else if (request instanceof SizeRequest size) {
-            SizeRequestHandler.answer(services, from, size);
-        } else if (key != null && request instanceof GetReplicaRequest get) {
-            get(from, key, get);
-        } else if (key != null && request instanceof PutReplicaRequest put) {
-            put(from, key, services.policy(put.store()), put);
-        } else if (key != null && request instanceof CoordinatePutRequest put) {
-            coordinate(from, key, services.policy(put.store()), put);
-        } else {
-            return false;
+    void register(RequestHandlers handlers) {
+        handlers.onKey(GetReplicaRequest.class, this::get);
+        handlers.onKey(PutReplicaRequest.class, this::put);
+        handlers.onKey(CoordinatePutRequest.class, this::coordinate);
+        handlers.on(ListKeysRequest.class, this::listKeys);
+        handlers.on(
+                SizeRequest.class,
+                (caller, size) -> caller.reply(SizeRequestHandler.response(services, size.partition())));
+        handlers.on(ProbeRequest.class, (caller, probe) -> probe(caller));
+    }
+
+    /** Reads the disk before it answers, so that a node with a stuck lane or disk stays silent (Dynamo §4.8.3). */
+    private void probe(Caller caller) {
+        try {
+            new MetaStore(services.engine()).get(MetaKey.IDENTITY);
+        } catch (StorageException e) {
+            // Answer all the same: requests see the failure at once, and go to another replica.
+            LOG.debug(
+                    "a probe from {} found that the storage fails",
+                    caller.peer().id(),
+                    e);
         }
-        return true;
+        caller.reply(new ProbeResponse());
     }
 
     /** Rejects a read of a partition whose data may be lost, so that "not found" is not returned for a lost value. */
-    private boolean rejectsRead(Peer from, long request, String store, int partition) {
+    private boolean rejectsRead(Caller caller, String store, int partition) {
         boolean isRecovering = services.isRecovering(store, partition);
         if (isRecovering) {
-            from.send(new Rejection(request, Rejection.Reason.RECOVERING, "of partition " + partition));
+            caller.reject(Rejection.Reason.RECOVERING, "of partition " + partition);
         }
         return isRecovering;
     }
 
-    private void get(Peer from, StoredKey key, GetReplicaRequest request) {
-        if (rejectsRead(from, request.request(), key.store(), key.partition())) {
+    private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
+        if (rejectsRead(caller, key.store(), key.partition())) {
             return;
         }
-        Runnable served = served(from, key, request.request());
+        Runnable served = served(caller, key);
         replica.read(key, (set, failure) -> {
             if (set != null) {
                 served.run();
-                from.send(new GetReplicaResponse(
-                        request.request(), set, request.repeated().flatMap(id -> replica.seenAs(key, set, id))));
+                caller.reply(
+                        new GetReplicaResponse(set, request.repeated().flatMap(id -> replica.seenAs(key, set, id))));
             } else {
-                reject(from, request.request(), failure);
+                caller.reject(failure);
             }
         });
     }
 
-    private void put(Peer from, StoredKey key, StorePolicy store, PutReplicaRequest request) {
+    private void put(Caller caller, StoredKey key, PutReplicaRequest request) {
+        StorePolicy store = services.policy(request.store());
         String wrong = misplaced(key, request.hintFor());
         if (!wrong.isEmpty()) {
-            reject(from, request, Rejection.Reason.OTHER_PLACEMENT, wrong);
+            caller.reject(Rejection.Reason.OTHER_PLACEMENT, wrong);
             return;
         }
         RecordPolicy policy = request.sync() ? store.policy().synced() : store.policy();
         ReplicaRole role = new ReplicaRole(request.hintFor());
         if (!request.hintFor().isEmpty() && !owners.isListed(key)) {
-            reject(from, request, Rejection.Reason.HINTS_FULL, "this node joins or leaves the cluster");
+            caller.reject(Rejection.Reason.HINTS_FULL, "this node joins or leaves the cluster");
             return;
         }
         boolean couldDrop = services.recovery().mayDrop(key.partition());
-        Runnable served = served(from, key, request.request());
+        Runnable served = served(caller, key);
         try {
             boolean isNews = replica.merge(key, request.set(), request.forgotten(), policy, role, failure -> {
-                if (request.request() == 0) {
+                if (caller.request() == 0) {
                     return;
                 }
                 if (failure == null) {
                     served.run();
                     boolean mayDrop = couldDrop || services.recovery().mayDrop(key.partition());
-                    from.send(new PutReplicaResponse(request.request(), mayDrop));
+                    caller.reply(new PutReplicaResponse(mayDrop));
                 } else {
-                    reject(from, request.request(), failure);
+                    caller.reject(failure);
                 }
             });
             if (isNews && owners.owns(key)) {
@@ -162,12 +172,12 @@ final class ReplicaRequestHandler {
                 handoffs.missed(key, others);
             }
         } catch (HintsFullException e) {
-            reject(from, request, Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
+            caller.reject(Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
         }
     }
 
     /** A request has arrived. Returns what tells those who watch its key that it is answered. */
-    private Runnable served(Peer from, StoredKey key, long request) {
+    private Runnable served(Caller caller, StoredKey key) {
         if (!services.events().isWatching()) {
             return () -> {};
         }
@@ -180,8 +190,8 @@ final class ReplicaRequestHandler {
                                 at,
                                 key.store(),
                                 RecordEvents.text(key),
-                                from.id(),
-                                request,
+                                caller.peer().id(),
+                                caller.request(),
                                 Duration.ofNanos(services.runtime().nanoTime() - arrivedNanos)));
     }
 
@@ -202,32 +212,25 @@ final class ReplicaRequestHandler {
         return "";
     }
 
-    private static void reject(Peer from, PutReplicaRequest request, Rejection.Reason reason, String why) {
-        if (request.request() != 0) {
-            from.send(new Rejection(request.request(), reason, why));
-        }
-    }
-
-    private void listKeys(Peer from, ListKeysRequest request) {
-        if (rejectsRead(from, request.request(), request.store(), request.partition())) {
+    private void listKeys(Caller caller, ListKeysRequest request) {
+        if (rejectsRead(caller, request.store(), request.partition())) {
             return;
         }
         coordinator.listKeys(
                 request.store(), request.partition(), request.after(), request.limit(), (page, failure) -> {
                     if (page != null) {
-                        from.send(new ListKeysResponse(request.request(), page.entries(), page.more()));
+                        caller.reply(new ListKeysResponse(page.entries(), page.more()));
                     } else {
-                        reject(from, request.request(), failure);
+                        caller.reject(failure);
                     }
                 });
     }
 
-    private void coordinate(Peer from, StoredKey key, StorePolicy store, CoordinatePutRequest request) {
-        Forwarded name = new Forwarded(from.id(), request.request());
-        Optional<CoordinatePutResponse> before = forwarded.putIfAbsent(name, Optional.empty());
+    private void coordinate(Caller caller, StoredKey key, CoordinatePutRequest request) {
+        Optional<CoordinatePutResponse> before = forwarded.putIfAbsent(caller.id(), Optional.empty());
         if (before != null) {
             // A refusal is repeated. If the first copy is still pending, its answer serves both.
-            before.ifPresent(from::send);
+            before.ifPresent(caller::reply);
             return;
         }
         CoordinatePutRequest.Write write = request.write();
@@ -237,24 +240,21 @@ final class ReplicaRequestHandler {
                 write.blind(),
                 write.seenTimestamp(),
                 write.value(),
-                attempt(request.earlier(), applied.containsKey(name)));
+                attempt(request.earlier(), applied.containsKey(caller.id())));
         WritePlan plan = new WritePlan(
                 request.quorum().w(),
                 request.quorum().pw(),
                 request.quorum().durable(),
-                TimeUnit.MICROSECONDS.toNanos(request.timeoutMicros()),
+                TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
                 false,
                 write.expiresAfterMillis());
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
-        if (!coordinator.putForwarded(store, key, command, plan, result)) {
-            answer(
-                    from,
-                    name,
-                    failed(request.request(), Failure.NOT_COORDINATOR, "not in the preference list of " + key));
+        if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
+            answer(caller, failed(Failure.NOT_COORDINATOR, "not in the preference list of " + key));
             return;
         }
-        var unused = result.whenComplete((done, failure) -> answer(
-                from, name, failure == null ? succeeded(request.request(), done) : failed(request.request(), failure)));
+        var unused = result.whenComplete(
+                (done, failure) -> answer(caller, failure == null ? succeeded(done) : failed(failure)));
     }
 
     private static WriteCommand.Attempt attempt(CoordinatePutRequest.EarlierAttempt earlier, boolean wasApplied) {
@@ -265,35 +265,26 @@ final class ReplicaRequestHandler {
         };
     }
 
-    private void answer(Peer from, Forwarded name, CoordinatePutResponse response) {
+    private void answer(Caller caller, CoordinatePutResponse response) {
         if (response.failure() == Failure.NONE || response.outcome() == Outcome.UNKNOWN) {
             // It may be sent again: its write id prevents that it is minted twice.
-            forwarded.remove(name);
-            applied.put(name, true);
+            forwarded.remove(caller.id());
+            applied.put(caller.id(), true);
         } else {
-            forwarded.put(name, Optional.of(response));
+            forwarded.put(caller.id(), Optional.of(response));
         }
-        from.send(response);
+        caller.reply(response);
     }
 
-    private static CoordinatePutResponse succeeded(long request, CoordinatedWrite done) {
+    private static CoordinatePutResponse succeeded(CoordinatedWrite done) {
         return new CoordinatePutResponse(
-                request,
-                Failure.NONE,
-                "",
-                Outcome.NOT_APPLIED,
-                0,
-                0,
-                done.answers(),
-                Optional.of(done.dot()),
-                done.timestamp());
+                Failure.NONE, "", Outcome.NOT_APPLIED, 0, 0, done.answers(), Optional.of(done.dot()), done.timestamp());
     }
 
-    private static CoordinatePutResponse failed(long request, Throwable failure) {
+    private static CoordinatePutResponse failed(Throwable failure) {
         String reason = String.valueOf(failure.getMessage());
         if (failure instanceof QuorumException quorum) {
             return new CoordinatePutResponse(
-                    request,
                     Failure.QUORUM,
                     quorum.operation(),
                     quorum.outcome(),
@@ -304,26 +295,21 @@ final class ReplicaRequestHandler {
                     0);
         }
         if (failure instanceof OverloadedException) {
-            return failed(request, Failure.OVERLOADED, reason);
+            return failed(Failure.OVERLOADED, reason);
         }
         if (failure instanceof HintsFullException) {
-            return failed(request, Failure.HINTS_FULL, reason);
+            return failed(Failure.HINTS_FULL, reason);
         }
         if (failure instanceof LimitExceededException) {
-            return failed(request, Failure.LIMIT, reason);
+            return failed(Failure.LIMIT, reason);
         }
         if (failure instanceof IllegalStateException) {
-            return failed(request, Failure.NOT_COORDINATOR, reason);
+            return failed(Failure.NOT_COORDINATOR, reason);
         }
-        return failed(request, failure instanceof DynamoException ? Failure.STORAGE : Failure.WRITE_ID, reason);
+        return failed(failure instanceof DynamoException ? Failure.STORAGE : Failure.WRITE_ID, reason);
     }
 
-    private static CoordinatePutResponse failed(long request, Failure failure, String reason) {
-        return new CoordinatePutResponse(
-                request, failure, reason, Outcome.NOT_APPLIED, 0, 0, List.of(), Optional.empty(), 0);
-    }
-
-    private static void reject(Peer from, long request, @Nullable StorageException failure) {
-        from.send(new Rejection(request, Rejection.Reason.STORAGE_FAILED, String.valueOf(failure)));
+    private static CoordinatePutResponse failed(Failure failure, String reason) {
+        return new CoordinatePutResponse(failure, reason, Outcome.NOT_APPLIED, 0, 0, List.of(), Optional.empty(), 0);
     }
 }

@@ -2,7 +2,7 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
-import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
@@ -17,23 +17,21 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
  */
 final class RequestFilter {
 
-    private final String node;
     private final Membership membership;
     private final NodeStats stats;
 
     RequestFilter(NodeServices services, Membership membership) {
-        this.node = services.id();
         this.membership = membership;
         this.stats = services.stats();
     }
 
-    boolean admits(Peer from, Envelope envelope, Message.Request request) {
+    boolean admits(Caller caller, Envelope envelope) {
         if (envelope.session() != membership.session()) {
-            reject(from, request, Rejection.Reason.STALE_SESSION);
+            reject(caller, Rejection.Reason.STALE_SESSION);
             return false;
         }
         if (envelope.placement() != membership.placement()) {
-            rejectPlacement(from, request);
+            rejectPlacement(caller);
             return false;
         }
         if (membership.isTooOld(envelope)) {
@@ -44,12 +42,12 @@ final class RequestFilter {
         return true;
     }
 
-    void rejectPlacement(Peer from, Message.Request request) {
-        reject(from, request, Rejection.Reason.OTHER_PLACEMENT);
+    void rejectPlacement(Caller caller) {
+        reject(caller, Rejection.Reason.OTHER_PLACEMENT);
     }
 
-    private void reject(Peer from, Message.Request request, Rejection.Reason reason) {
-        membership.reject(from, new Rejection(request.request(), reason, node));
+    private void reject(Caller caller, Rejection.Reason reason) {
+        membership.reject(caller, reason);
     }
 
     /**
@@ -57,16 +55,13 @@ final class RequestFilter {
      * is dropped, and its sender sends it again. It must not be rejected, as that means "not applied": the network may
      * have delivered it twice, and the other copy may be in the queue.
      */
-    void onLaneFull(Peer from, Message.Request request, int queueMax) {
+    void onLaneFull(Caller caller, Message.Request request, int queueMax) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;
         if (isWrite || request instanceof ProbeRequest) {
             stats.dropped();
         } else {
             stats.shed();
-            from.send(new Rejection(
-                    request.request(),
-                    Rejection.Reason.OVERLOADED,
-                    "a lane has " + queueMax + " waiting tasks (limits.lane-queue)"));
+            caller.reject(Rejection.Reason.OVERLOADED, "a lane has " + queueMax + " waiting tasks (limits.lane-queue)");
         }
     }
 }

@@ -1,11 +1,9 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.peer.LaneServices;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse.StoreSize;
 import io.dynamo.spi.KeySpace;
@@ -30,19 +28,15 @@ final class SizeRequestHandler {
 
     private SizeRequestHandler() {}
 
-    static void answer(LaneServices services, Peer from, SizeRequest request) {
-        from.send(response(services, request.request(), request.partition()));
-    }
-
     /** Returns the sizes; a rejection if this node does not know them. */
-    static Message.Response response(LaneServices services, long request, int partition) {
+    static Message.Response response(LaneServices services, int partition) {
         if (services.recovery().isAfterLoss() && services.recovery().isIncomplete(partition)) {
-            return new Rejection(request, Rejection.Reason.RECOVERING, "of partition " + partition);
+            return new Rejection(Rejection.Reason.RECOVERING, "of partition " + partition);
         }
         try {
-            return new SizeResponse(request, sizes(services.engine(), partition));
+            return new SizeResponse(sizes(services.engine(), partition));
         } catch (StorageException e) {
-            return new Rejection(request, Rejection.Reason.STORAGE_FAILED, String.valueOf(e));
+            return new Rejection(Rejection.Reason.STORAGE_FAILED, String.valueOf(e));
         }
     }
 

@@ -64,13 +64,10 @@ final class SizeSurvey {
             partitions.remove();
             askNextLater();
         } else if (owner.isSelf()) {
-            answered(owner, SizeRequestHandler.response(services, 0, partition));
+            answered(owner, SizeRequestHandler.response(services, partition));
         } else {
             PeerRequest.ask(
-                    services.requests(),
-                    owner,
-                    (id, micros) -> new SizeRequest(id, partition, micros),
-                    response -> answered(owner, response));
+                    services.requests(), owner, new SizeRequest(partition), response -> answered(owner, response));
         }
     }
 

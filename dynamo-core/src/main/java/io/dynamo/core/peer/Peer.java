@@ -46,12 +46,16 @@ public interface Peer {
     boolean isLinked();
 
     /**
-     * Sends it a message.
+     * Sends it a request.
      *
-     * @param message the message
-     * @return false if it is certain that the message will not arrive
+     * @param id the request id; 0 if no response is wanted
+     * @param timeoutMicros how long this node waits
+     * @return false if it is certain that the request will not arrive
      */
-    boolean send(Message message);
+    boolean send(long id, long timeoutMicros, Message.Request request);
+
+    /** Sends it the response to its request with this id. */
+    void reply(long id, Message.Response response);
 
     /**
      * Returns the time after which its answer is overdue, estimated from recent response times.

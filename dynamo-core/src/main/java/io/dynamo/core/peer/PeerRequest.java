@@ -15,27 +15,17 @@ public final class PeerRequest extends PendingRequest {
     private static final long RESEND_NANOS = TIMEOUT_NANOS / 4;
 
     private final Peer target;
-    private final Factory factory;
+    private final Message.Request message;
     private final Consumer<Message.@Nullable Response> answer;
 
-    /** Creates the message of a request. */
-    @FunctionalInterface
-    public interface Factory {
-        /**
-         * Creates the message.
-         *
-         * @param request the id of the request
-         * @param timeoutMicros the time that is left for the answer
-         * @return the message
-         */
-        Message.Request put(long request, long timeoutMicros);
-    }
-
     private PeerRequest(
-            PendingRequests requests, Peer target, Factory factory, Consumer<Message.@Nullable Response> answer) {
+            PendingRequests requests,
+            Peer target,
+            Message.Request message,
+            Consumer<Message.@Nullable Response> answer) {
         super(requests, TIMEOUT_NANOS);
         this.target = target;
-        this.factory = factory;
+        this.message = message;
         this.answer = answer;
     }
 
@@ -43,15 +33,16 @@ public final class PeerRequest extends PendingRequest {
      * Sends a request.
      *
      * @param requests the pending requests of the lane
-     * @param target the peer
-     * @param factory creates the message for each send
      * @param answer receives the response, which may be a rejection, or null after the timeout; never before this
      *     returns
      * @return the pending request
      */
     public static PeerRequest ask(
-            PendingRequests requests, Peer target, Factory factory, Consumer<Message.@Nullable Response> answer) {
-        PeerRequest request = new PeerRequest(requests, target, factory, answer);
+            PendingRequests requests,
+            Peer target,
+            Message.Request message,
+            Consumer<Message.@Nullable Response> answer) {
+        PeerRequest request = new PeerRequest(requests, target, message, answer);
         requests.add(request);
         request.send();
         return request;
@@ -64,7 +55,7 @@ public final class PeerRequest extends PendingRequest {
 
     /** Sends the message. A failure is ignored, as the message is sent again soon. */
     private void send() {
-        target.send(factory.put(id, leftMicros()));
+        send(target, message);
         wakeNanos = Math.min(deadlineNanos, requests.nanoTime() + RESEND_NANOS);
         requests.wakeBy(wakeNanos);
     }

@@ -52,8 +52,8 @@ public abstract class PendingRequest {
         return requests.nanoTime() - startNanos;
     }
 
-    /** Returns the time that is left, for the receiver of a message; at least 1. */
-    protected final long leftMicros() {
-        return Math.max(1, (deadlineNanos - requests.nanoTime()) / 1_000);
+    /** Sends a message with the id of this request and the time that is left. Returns false if it cannot arrive. */
+    protected final boolean send(Peer to, Message.Request message) {
+        return to.send(id, Math.max(1, (deadlineNanos - requests.nanoTime()) / 1_000), message);
     }
 }

@@ -75,15 +75,10 @@ public final class PendingRequests {
         }
     }
 
-    /**
-     * Passes a response to the request that waits for it.
-     *
-     * @param from the peer that answered
-     * @param response the response
-     */
-    public void onResponse(Peer from, Message.Response response) {
+    /** Passes a response to the request with this id, if it still waits. */
+    public void onResponse(Peer from, long id, Message.Response response) {
         from.replied();
-        PendingRequest request = table.find(response.request());
+        PendingRequest request = table.find(id);
         if (request != null) {
             request.onResponse(from, response);
         }

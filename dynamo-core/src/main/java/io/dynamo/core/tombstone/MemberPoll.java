@@ -1,5 +1,6 @@
 package io.dynamo.core.tombstone;
 
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberPoll {
 
     private final PurgeLane home;
-    private final MessageFactory factory;
+    private final PurgeRequest request;
     private final Consumer<Map<String, PurgeResponse>> done;
     private final Map<String, PurgeResponse> answers = new TreeMap<>();
     private final List<Peer> silent = new ArrayList<>();
@@ -26,15 +27,10 @@ final class MemberPoll {
     private int open;
     private int triesLeft;
 
-    /** Creates the request for a member. */
-    interface MessageFactory {
-        PurgeRequest put(long request, long timeoutMicros);
-    }
-
-    private MemberPoll(PurgeLane home, int tries, MessageFactory factory, Consumer<Map<String, PurgeResponse>> done) {
+    private MemberPoll(PurgeLane home, int tries, PurgeRequest request, Consumer<Map<String, PurgeResponse>> done) {
         this.home = home;
         this.triesLeft = tries;
-        this.factory = factory;
+        this.request = request;
         this.done = done;
     }
 
@@ -44,16 +40,15 @@ final class MemberPoll {
      * @param home the lane
      * @param members the members to ask
      * @param tries how often a silent member is asked
-     * @param factory creates the requests
      * @param done receives the answers by member; silent members are missing
      */
     static void ask(
             PurgeLane home,
             List<Peer> members,
             int tries,
-            MessageFactory factory,
+            PurgeRequest request,
             Consumer<Map<String, PurgeResponse>> done) {
-        MemberPoll memberPoll = new MemberPoll(home, tries, factory, done);
+        MemberPoll memberPoll = new MemberPoll(home, tries, request, done);
         home.memberPolls.add(memberPoll);
         memberPoll.ask(members);
     }
@@ -65,12 +60,12 @@ final class MemberPoll {
         open = members.size() + 1;
         for (Peer member : members) {
             if (member.isSelf()) {
-                home.handler.answer(member.id(), factory.put(0, Long.MAX_VALUE), answer -> answered(member, answer));
+                home.handler.answer(new Caller.Id(member.id(), 0), request, answer -> answered(member, answer));
             } else {
                 requests.add(PeerRequest.ask(
                         home.requests,
                         member,
-                        factory::put,
+                        request,
                         answer -> answered(member, answer instanceof PurgeResponse purge ? purge : null)));
             }
         }

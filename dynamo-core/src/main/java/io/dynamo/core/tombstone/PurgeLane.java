@@ -5,8 +5,8 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
+import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
-import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
@@ -93,21 +93,15 @@ public final class PurgeLane implements PartitionListener {
         }
     }
 
-    /**
-     * Answers a request, if it belongs to a purge round.
-     *
-     * @return false if it does not, so that another handler has to answer it
-     */
-    public boolean answer(Peer from, Message.Request request) {
-        if (!(request instanceof PurgeRequest purge)) {
-            return false;
-        }
-        handler.answer(from.id(), purge, response -> {
-            if (response != null) {
-                from.send(response);
-            }
-        });
-        return true;
+    /** Registers the handler for the purge rounds of other nodes. */
+    public void register(RequestHandlers handlers) {
+        handlers.on(
+                PurgeRequest.class,
+                (caller, request) -> handler.answer(caller.id(), request, response -> {
+                    if (response != null) {
+                        caller.reply(response);
+                    }
+                }));
     }
 
     /** Returns the members that blocked the latest purge rounds, with the number of partitions. Thread: any. */

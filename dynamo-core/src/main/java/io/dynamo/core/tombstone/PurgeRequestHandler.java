@@ -1,6 +1,7 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
@@ -33,13 +34,10 @@ final class PurgeRequestHandler {
      * @param agreed the indexes of the accepted items; null until the answer is synced
      */
     private record Prepared(
-            String sender,
-            long request,
-            long epoch,
-            @Nullable List<Integer> agreed) {
+            Caller.Id caller, long epoch, @Nullable List<Integer> agreed) {
 
-        boolean isOf(String other, PurgeRequest same) {
-            return sender.equals(other) && request == same.request() && epoch == same.epoch();
+        boolean isOf(Caller.Id other, PurgeRequest same) {
+            return caller.equals(other) && epoch == same.epoch();
         }
     }
 
@@ -73,9 +71,10 @@ final class PurgeRequestHandler {
      *
      * @param done receives the answer; null to send none, as if the request was lost
      */
-    void answer(String sender, PurgeRequest request, Consumer<@Nullable PurgeResponse> done) {
+    void answer(Caller.Id caller, PurgeRequest request, Consumer<@Nullable PurgeResponse> done) {
+        String sender = caller.node();
         if (services.routing().isMoving() && request.epoch() != 0) {
-            done.accept(new PurgeResponse(request.request(), request.epoch(), List.of()));
+            done.accept(new PurgeResponse(request.epoch(), List.of()));
             return;
         }
         try {
@@ -89,7 +88,7 @@ final class PurgeRequestHandler {
                 items.add(new Candidate(key, item.digest(), item.entries()));
             }
             switch (request.step()) {
-                case PREPARE -> prepare(sender, request, items, done);
+                case PREPARE -> prepare(caller, request, items, done);
                 case QUIESCE -> quiesce(sender, request, items, done);
                 case CONFIRM -> confirm(sender, request, items, done);
                 case COMMIT -> commit(sender, request, items, done);
@@ -105,26 +104,26 @@ final class PurgeRequestHandler {
      * synced first, so a disk with a lower number is an old copy.
      */
     private void prepare(
-            String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
+            Caller.Id caller, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
         int partition = request.partition();
         long known = tombstones.epoch(partition);
         Prepared before = prepared.get(partition);
-        if (before != null && before.isOf(sender, request)) {
+        if (before != null && before.isOf(caller, request)) {
             if (before.agreed() != null) {
-                done.accept(new PurgeResponse(request.request(), known, before.agreed()));
+                done.accept(new PurgeResponse(known, before.agreed()));
             }
             return;
         }
         if (request.epoch() <= known || services.recovery().isIncomplete(partition)) {
-            done.accept(new PurgeResponse(request.request(), known, List.of()));
+            done.accept(new PurgeResponse(known, List.of()));
             return;
         }
         List<Integer> agreed = places(items, tombstones::agrees);
-        prepared.put(partition, new Prepared(sender, request.request(), request.epoch(), null));
+        prepared.put(partition, new Prepared(caller, request.epoch(), null));
         tombstones.sync(partition, request.epoch(), failure -> {
             if (failure == null) {
-                prepared.put(partition, new Prepared(sender, request.request(), request.epoch(), agreed));
-                done.accept(new PurgeResponse(request.request(), request.epoch(), agreed));
+                prepared.put(partition, new Prepared(caller, request.epoch(), agreed));
+                done.accept(new PurgeResponse(request.epoch(), agreed));
             } else {
                 done.accept(null);
             }
@@ -152,7 +151,7 @@ final class PurgeRequestHandler {
         int partition = request.partition();
         long known = tombstones.epoch(partition);
         if (request.epoch() < known) {
-            done.accept(new PurgeResponse(request.request(), known, List.of()));
+            done.accept(new PurgeResponse(known, List.of()));
             return;
         }
         Watch watch = watch(sender, request, items);
@@ -165,7 +164,7 @@ final class PurgeRequestHandler {
         tombstones.sync(partition, request.epoch(), clear, failure -> {
             if (failure == null) {
                 agreed.forEach(place -> watch.cleared().add(items.get(place).key()));
-                done.accept(new PurgeResponse(request.request(), request.epoch(), agreed));
+                done.accept(new PurgeResponse(request.epoch(), agreed));
             } else {
                 done.accept(null);
             }
@@ -202,7 +201,7 @@ final class PurgeRequestHandler {
         Watch watch = watches.get(request.partition());
         long known = tombstones.epoch(request.partition());
         if (watch == null || !watch.isOf(sender, request.epoch())) {
-            done.accept(new PurgeResponse(request.request(), known, List.of()));
+            done.accept(new PurgeResponse(known, List.of()));
             return;
         }
         List<Integer> agreed = places(
@@ -212,7 +211,7 @@ final class PurgeRequestHandler {
                         && !tombstones.hasHint(item.key()));
         agreed.forEach(place ->
                 watch.confirmed().put(items.get(place).key(), items.get(place).digest()));
-        done.accept(new PurgeResponse(request.request(), known, agreed));
+        done.accept(new PurgeResponse(known, agreed));
     }
 
     /**
@@ -231,7 +230,7 @@ final class PurgeRequestHandler {
                 services.stats().forgotten();
             }
         }
-        PurgeResponse answer = new PurgeResponse(request.request(), tombstones.epoch(partition), agreed);
+        PurgeResponse answer = new PurgeResponse(tombstones.epoch(partition), agreed);
         if (isRepeated || agreed.isEmpty()) {
             done.accept(answer);
         } else {

@@ -92,16 +92,11 @@ final class PurgeRound {
         List<PurgeRequest.Item> asked = items.stream()
                 .map(one -> new PurgeRequest.Item(one.key().key(), one.digest(), one.entries()))
                 .toList();
-        MemberPoll.ask(
-                home,
-                members,
-                tries,
-                (id, micros) -> new PurgeRequest(id, step, partition, epoch, store, asked, micros),
-                answers -> {
-                    if (!home.isClosed()) {
-                        taken.accept(answers);
-                    }
-                });
+        MemberPoll.ask(home, members, tries, new PurgeRequest(step, partition, epoch, store, asked), answers -> {
+            if (!home.isClosed()) {
+                taken.accept(answers);
+            }
+        });
     }
 
     private void prepared(Map<String, PurgeResponse> answers) {

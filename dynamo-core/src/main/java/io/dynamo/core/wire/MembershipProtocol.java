@@ -42,10 +42,10 @@ public final class MembershipProtocol {
             long clusterState,
             int copying,
             @Nullable Address address)
-            implements Message {
+            implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 10;
+        public static final int PROTOCOL = 11;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -108,7 +108,7 @@ public final class MembershipProtocol {
      * @param number the number of the heartbeat that this answers
      */
     public record HandshakeResponse(Verdict verdict, Handshake handshake, long answered, long number)
-            implements Message {
+            implements Message.Notice {
 
         /**
          * The decision about the node that sent the handshake.
@@ -202,18 +202,12 @@ public final class MembershipProtocol {
     /**
      * Checks that a node works: one of its lanes runs, and its disk can be read. A heartbeat shows neither.
      *
-     * @param request the request id, from a range apart from those of coordinators
-     * @param lane the lane that answers, modulo the number of lanes
-     * @param timeoutMicros how long the sender waits, counted from sending
+     * @param partition selects the lane that answers
      */
-    public record ProbeRequest(long request, int lane, long timeoutMicros) implements Message.Request {}
+    public record ProbeRequest(int partition) implements Message.PartitionRequest {}
 
-    /**
-     * Confirms that the probed node works.
-     *
-     * @param request the request id of the probe
-     */
-    public record ProbeResponse(long request) implements Message.Response {}
+    /** Confirms that the probed node works. */
+    public record ProbeResponse() implements Message.Response {}
 
     /**
      * Begins a round of gossip (Dynamo §4.8.1). A receiver that knows something else answers with its {@link
@@ -222,7 +216,7 @@ public final class MembershipProtocol {
      * @param table the digest of what the sender knows about the data directories of all members
      * @param clusterState the digest of the latest cluster state that the sender knows
      */
-    public record GossipMessage(long table, long clusterState) implements Message {}
+    public record GossipMessage(long table, long clusterState) implements Message.Notice {}
 
     /**
      * Tells what the sender knows about the data directories of all members.
@@ -231,7 +225,7 @@ public final class MembershipProtocol {
      * @param isAnswer whether this answers another such message; answers are not answered
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record DirectoryTableMessage(byte[] table, boolean isAnswer) implements Message {}
+    public record DirectoryTableMessage(byte[] table, boolean isAnswer) implements Message.Notice {}
 
     /**
      * Tells the latest cluster state that the sender knows (Dynamo §4.8.1). A member that knows a later one answers with that. It
@@ -243,7 +237,8 @@ public final class MembershipProtocol {
      * @param proof shows that the sender of a state knows the secret of the cluster
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof) implements Message {}
+    public record ClusterStateMessage(String cluster, byte[] state, String refusal, byte[] proof)
+            implements Message.Notice {}
 
     /**
      * Asks a member whether the sender may join the cluster. The answer is a {@link ClusterStateMessage}.
@@ -265,7 +260,7 @@ public final class MembershipProtocol {
             List<Handshake.Setting> settings,
             int directory,
             byte[] proof)
-            implements Message {}
+            implements Message.Notice {}
 
     /**
      * Asks a voter for the successor of a cluster state.
@@ -275,7 +270,7 @@ public final class MembershipProtocol {
      * @param state the encoded successor; empty in the first phase, which only asks for a promise
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record Ballot(long number, long round, byte[] state) implements Message {
+    public record Ballot(long number, long round, byte[] state) implements Message.Notice {
 
         /** Returns whether this is the second phase. */
         public boolean hasState() {
@@ -296,7 +291,7 @@ public final class MembershipProtocol {
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record BallotResponse(
             long number, long round, boolean hasState, long promised, long acceptedRound, byte[] accepted)
-            implements Message {
+            implements Message.Notice {
 
         /** Returns whether the voter agrees. */
         public boolean isGranted() {

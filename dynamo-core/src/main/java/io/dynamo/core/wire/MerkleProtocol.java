@@ -14,16 +14,13 @@ public final class MerkleProtocol {
     /**
      * Compares the Merkle roots of a partition with another replica (Dynamo §4.7).
      *
-     * @param request the request id
      * @param partition the partition
      * @param format the version of the digest function
      * @param roots the sender's roots of the stores that both replicas own
      * @param rebuild whether the responder must build its trees anew first, as they may be wrong
-     * @param timeoutMicros how long the sender waits
      */
-    public record CompareTreesRequest(
-            long request, int partition, int format, List<Root> roots, boolean rebuild, long timeoutMicros)
-            implements Message.Request {
+    public record CompareTreesRequest(int partition, int format, List<Root> roots, boolean rebuild)
+            implements Message.PartitionRequest {
 
         /**
          * The Merkle root of a store.
@@ -41,34 +38,23 @@ public final class MerkleProtocol {
     /**
      * Lists the stores in which two replicas differ.
      *
-     * @param request the request id
      * @param state whether the trees could be compared
      * @param differing the responder's roots that differ; empty if the replicas are equal
      * @param recovering whether the responder has lost data and is still copying it back
      * @param summary the count and the Merkle root of the responder; empty unless the trees were compared
      */
     public record CompareTreesResponse(
-            long request, State state, List<TreeNode> differing, boolean recovering, PartitionSummary summary)
+            State state, List<TreeNode> differing, boolean recovering, PartitionSummary summary)
             implements Message.Response {
 
-        /** Tells whether the trees could be compared. The numbers are part of the protocol. */
+        /** Tells whether the trees could be compared. Their order is part of the protocol: append, never reorder. */
         public enum State {
             /** The trees were compared. */
-            READY(0),
+            READY,
             /** The responder is still building its tree, or is about to copy the partition in ranges: try again later. */
-            BUILDING(1),
+            BUILDING,
             /** The responder computes digests differently: comparing works only between equal versions. */
-            OTHER_FORMAT(2);
-
-            private final int number;
-
-            State(int number) {
-                this.number = number;
-            }
-
-            public int number() {
-                return number;
-            }
+            OTHER_FORMAT
         }
 
         public CompareTreesResponse {
@@ -79,15 +65,12 @@ public final class MerkleProtocol {
     /**
      * Reads the child digests of some nodes of another replica's Merkle tree (Dynamo §4.7).
      *
-     * @param request the request id
      * @param store the store
      * @param partition the partition
      * @param treeNodeIds the nodes of the tree
-     * @param timeoutMicros how long the sender waits
      */
-    public record SubtreesRequest(
-            long request, String store, int partition, List<TreeNodeId> treeNodeIds, long timeoutMicros)
-            implements Message.Request {
+    public record SubtreesRequest(String store, int partition, List<TreeNodeId> treeNodeIds)
+            implements Message.StoreRequest {
 
         /** The maximum number of nodes in one request. */
         public static final int PREFIXES_MAX = 64;
@@ -103,10 +86,9 @@ public final class MerkleProtocol {
     /**
      * Returns the requested nodes of a Merkle tree.
      *
-     * @param request the request id
      * @param nodes the nodes, in the order of the request; empty if the tree is no longer available
      */
-    public record SubtreesResponse(long request, List<TreeNode> nodes) implements Message.Response {
+    public record SubtreesResponse(List<TreeNode> nodes) implements Message.Response {
 
         public SubtreesResponse {
             nodes = List.copyOf(nodes);
@@ -134,24 +116,15 @@ public final class MerkleProtocol {
     /**
      * Reads the keys and record digests below a node of another replica's Merkle tree (Dynamo §4.7).
      *
-     * @param request the request id
      * @param store the store
      * @param partition the partition
      * @param treeNodeId the node of the tree
      * @param after the last record of the previous page, as its position in the tree and its key; empty for the first page
      * @param limit the maximum number of records in a page
-     * @param timeoutMicros how long the sender waits
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record LeafRequest(
-            long request,
-            String store,
-            int partition,
-            TreeNodeId treeNodeId,
-            byte[] after,
-            int limit,
-            long timeoutMicros)
-            implements Message.Request {
+    public record LeafRequest(String store, int partition, TreeNodeId treeNodeId, byte[] after, int limit)
+            implements Message.StoreRequest {
 
         /** The highest {@code limit}. */
         public static final int LIMIT_MAX = 1024;
@@ -170,11 +143,10 @@ public final class MerkleProtocol {
     /**
      * Returns a page of keys below a node of a Merkle tree, with the digests of their records.
      *
-     * @param request the request id
      * @param entries the records, in the order of the tree
      * @param more whether another page follows
      */
-    public record LeafResponse(long request, List<Entry> entries, boolean more) implements Message.Response {
+    public record LeafResponse(List<Entry> entries, boolean more) implements Message.Response {
 
         /**
          * A key and the digest of its record.
@@ -197,43 +169,37 @@ public final class MerkleProtocol {
      * Compares one record with another replica during anti-entropy (Dynamo §4.7). Sends versions without values, so that
      * only missing values are transferred.
      *
-     * @param request the request id
      * @param store the store
      * @param key the application's key
      * @param known the sender's versions without values; empty if it does not know the key
-     * @param timeoutMicros how long the sender waits
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record CompareRecordRequest(long request, String store, byte[] key, VersionSet known, long timeoutMicros)
-            implements Message.Request {}
+    public record CompareRecordRequest(String store, byte[] key, VersionSet known) implements Message.KeyRequest {}
 
     /**
      * Returns the versions that the requesting replica lacks, and tells whether the responder lacks some itself.
      *
-     * @param request the request id
      * @param set the responder's versions; empty if the requester already has them
      * @param wanted whether the responder lacks versions of the requester
      * @param purged whether the responder has purged the same tombstone; the requester may purge it, too
      * @param forgotten the version-vector entries that the responder has pruned; the requester may prune them, too
      */
-    public record CompareRecordResponse(
-            long request, VersionSet set, boolean wanted, boolean purged, CausalContext forgotten)
+    public record CompareRecordResponse(VersionSet set, boolean wanted, boolean purged, CausalContext forgotten)
             implements Message.Response {
 
         /** Creates the response for a record from which nothing was purged or pruned. */
-        public CompareRecordResponse(long request, VersionSet set, boolean wanted) {
-            this(request, set, wanted, false, CausalContext.EMPTY);
+        public CompareRecordResponse(VersionSet set, boolean wanted) {
+            this(set, wanted, false, CausalContext.EMPTY);
         }
 
         /**
          * Tells the requester what it may remove, too.
          *
-         * @param request the request id
          * @param forgotten the pruned version-vector entries; empty if the whole record was purged
          * @return the response
          */
-        public static CompareRecordResponse removed(long request, CausalContext forgotten) {
-            return new CompareRecordResponse(request, VersionSet.EMPTY, false, forgotten.isEmpty(), forgotten);
+        public static CompareRecordResponse removed(CausalContext forgotten) {
+            return new CompareRecordResponse(VersionSet.EMPTY, false, forgotten.isEmpty(), forgotten);
         }
     }
 }

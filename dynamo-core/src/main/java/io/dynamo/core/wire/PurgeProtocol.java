@@ -11,17 +11,14 @@ public final class PurgeProtocol {
     /**
      * One step of purging tombstones, or version-vector entries of ended incarnations (traps T12).
      *
-     * @param request the request id
      * @param step the step
      * @param partition the partition of the records
      * @param epoch the number of the purge round
      * @param store the store
      * @param items the records
-     * @param timeoutMicros how long the sender waits, counted from sending
      */
-    public record PurgeRequest(
-            long request, Step step, int partition, long epoch, String store, List<Item> items, long timeoutMicros)
-            implements Message.Request {
+    public record PurgeRequest(Step step, int partition, long epoch, String store, List<Item> items)
+            implements Message.StoreRequest {
 
         /** The maximum number of records in one request. */
         public static final int ITEMS_MAX = 256;
@@ -65,11 +62,10 @@ public final class PurgeProtocol {
     /**
      * Answers one step of a purge round.
      *
-     * @param request the request id
      * @param epoch the number of the latest purge round that the responder has taken part in, this one included
      * @param agreed the indexes of the records in the request that the responder agrees to
      */
-    public record PurgeResponse(long request, long epoch, List<Integer> agreed) implements Message.Response {
+    public record PurgeResponse(long epoch, List<Integer> agreed) implements Message.Response {
 
         public PurgeResponse {
             agreed = List.copyOf(agreed);

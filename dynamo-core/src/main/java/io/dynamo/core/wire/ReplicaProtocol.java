@@ -17,47 +17,41 @@ public final class ReplicaProtocol {
     /**
      * Reads the versions of a key from one replica (Dynamo §4.5).
      *
-     * @param request the request id
      * @param store the store
      * @param key the application's key
-     * @param timeoutMicros how long the coordinator waits
      * @param repeated the write that the coordinator mints unless it was minted before; empty for a plain read
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record GetReplicaRequest(
-            long request, String store, byte[] key, long timeoutMicros, Optional<WriteId> repeated)
-            implements Message.Request {
+    public record GetReplicaRequest(String store, byte[] key, Optional<WriteId> repeated)
+            implements Message.KeyRequest {
 
         /** Creates a plain read. */
-        public GetReplicaRequest(long request, String store, byte[] key, long timeoutMicros) {
-            this(request, store, key, timeoutMicros, Optional.empty());
+        public GetReplicaRequest(String store, byte[] key) {
+            this(store, key, Optional.empty());
         }
     }
 
     /**
      * Returns a replica's versions of a key.
      *
-     * @param request the request id
      * @param set the versions; empty if the replica does not know the key
      * @param minted the dot of the repeated write, live or replaced in the set; empty if the replica does not know it
      */
-    public record GetReplicaResponse(long request, VersionSet set, Optional<Dot> minted) implements Message.Response {
+    public record GetReplicaResponse(VersionSet set, Optional<Dot> minted) implements Message.Response {
 
         /** Creates the response to a plain read. */
-        public GetReplicaResponse(long request, VersionSet set) {
-            this(request, set, Optional.empty());
+        public GetReplicaResponse(VersionSet set) {
+            this(set, Optional.empty());
         }
     }
 
     /**
      * Stores versions of a key on one replica, which merges them with its own (Dynamo §4.5).
      *
-     * @param request the request id
      * @param store the store
      * @param key the application's key
      * @param set the versions
      * @param sync whether to sync the write to disk even if the store does not
-     * @param timeoutMicros how long the sender waits
      * @param forgotten version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
      *     in repairs
      * @param hintFor the unreachable owners for which the receiver, a fallback, stores a hint (Dynamo §4.6); empty if the
@@ -65,65 +59,40 @@ public final class ReplicaProtocol {
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PutReplicaRequest(
-            long request,
-            String store,
-            byte[] key,
-            VersionSet set,
-            boolean sync,
-            long timeoutMicros,
-            CausalContext forgotten,
-            List<String> hintFor)
-            implements Message.Request {
+            String store, byte[] key, VersionSet set, boolean sync, CausalContext forgotten, List<String> hintFor)
+            implements Message.KeyRequest {
 
         /** Creates a request to an owner. */
-        public PutReplicaRequest(
-                long request,
-                String store,
-                byte[] key,
-                VersionSet set,
-                boolean sync,
-                long timeoutMicros,
-                CausalContext forgotten) {
-            this(request, store, key, set, sync, timeoutMicros, forgotten, List.of());
+        public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync, CausalContext forgotten) {
+            this(store, key, set, sync, forgotten, List.of());
         }
 
         /** Creates a request to an owner that prunes nothing. */
-        public PutReplicaRequest(
-                long request, String store, byte[] key, VersionSet set, boolean sync, long timeoutMicros) {
-            this(request, store, key, set, sync, timeoutMicros, CausalContext.EMPTY, List.of());
+        public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync) {
+            this(store, key, set, sync, CausalContext.EMPTY, List.of());
         }
     }
 
     /**
      * Acknowledges that the versions are merged and as durable as requested.
      *
-     * @param request the request id
      * @param mayDrop whether the replica recovers from an old copy of its data directory and may still delete old records;
      *     the sender of a hint must keep the hint then
      */
-    public record PutReplicaResponse(long request, boolean mayDrop) implements Message.Response {}
+    public record PutReplicaResponse(boolean mayDrop) implements Message.Response {}
 
     /**
      * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).
      *
-     * @param request the request id
      * @param store the store
      * @param key the application's key
      * @param write the write
      * @param quorum the acknowledgements that the write needs
      * @param earlier the nodes that may already have executed this write
-     * @param timeoutMicros how long the sender waits
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record CoordinatePutRequest(
-            long request,
-            String store,
-            byte[] key,
-            Write write,
-            Quorum quorum,
-            EarlierAttempt earlier,
-            long timeoutMicros)
-            implements Message.Request {
+    public record CoordinatePutRequest(String store, byte[] key, Write write, Quorum quorum, EarlierAttempt earlier)
+            implements Message.KeyRequest {
 
         // 3650 days, the limit of the public API.
         private static final long LIFETIME_MILLIS_MAX = 3_650L * 24 * 60 * 60 * 1_000;
@@ -184,7 +153,6 @@ public final class ReplicaProtocol {
     /**
      * The result of a forwarded write.
      *
-     * @param request the request id
      * @param failure the kind of failure, or none
      * @param reason the failure in words
      * @param outcome whether a failed write may still have been applied
@@ -195,7 +163,6 @@ public final class ReplicaProtocol {
      * @param timestamp the timestamp of the new version
      */
     public record CoordinatePutResponse(
-            long request,
             Failure failure,
             String reason,
             Outcome outcome,
@@ -206,56 +173,38 @@ public final class ReplicaProtocol {
             long timestamp)
             implements Message.Response {
 
-        /** The kinds of failure. The numbers are part of the protocol. */
+        /** The kinds of failure. Their order is part of the protocol: append, never reorder. */
         public enum Failure {
             /** The write succeeded. */
-            NONE(0),
+            NONE,
             /** Too few acknowledgements. */
-            QUORUM(1),
+            QUORUM,
             /** The coordinator was overloaded; nothing was applied. */
-            OVERLOADED(2),
+            OVERLOADED,
             /** The write exceeds a limit of the store. */
-            LIMIT(3),
+            LIMIT,
             /** The coordinator's storage failed. */
-            STORAGE(4),
+            STORAGE,
             /** The receiver is not in the preference list of the key. */
-            NOT_COORDINATOR(5),
+            NOT_COORDINATOR,
             /** The write id is too old, or was used for another key. */
-            WRITE_ID(6),
+            WRITE_ID,
             /** The receiver is a fallback whose hint storage is full; nothing was applied. */
-            HINTS_FULL(7);
-
-            private final int number;
-
-            Failure(int number) {
-                this.number = number;
-            }
-
-            /**
-             * Returns the number in the protocol.
-             *
-             * @return the number, which never changes
-             */
-            public int number() {
-                return number;
-            }
+            HINTS_FULL
         }
     }
 
     /**
      * Reads a page of the keys that a replica stores in a partition.
      *
-     * @param request the request id
      * @param store the store
      * @param partition the partition
      * @param after the last key of the previous page; empty for the first page
      * @param limit the maximum number of keys in a page
-     * @param timeoutMicros how long the sender waits
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ListKeysRequest(
-            long request, String store, int partition, byte[] after, int limit, long timeoutMicros)
-            implements Message.Request {
+    public record ListKeysRequest(String store, int partition, byte[] after, int limit)
+            implements Message.StoreRequest {
 
         /** The highest {@code limit}. */
         public static final int LIMIT_MAX = 1024;
@@ -270,11 +219,10 @@ public final class ReplicaProtocol {
     /**
      * Returns a page of keys.
      *
-     * @param request the request id
      * @param entries the keys, in the order of the storage engine
      * @param more whether another page follows
      */
-    public record ListKeysResponse(long request, List<Entry> entries, boolean more) implements Message.Response {
+    public record ListKeysResponse(List<Entry> entries, boolean more) implements Message.Response {
 
         public ListKeysResponse {
             if (more && entries.isEmpty()) {
@@ -295,43 +243,27 @@ public final class ReplicaProtocol {
     /**
      * Refuses a request. The sender must not treat this as a missing value.
      *
-     * @param request the request id
      * @param reason the kind of reason
      * @param detail the reason in words
      */
-    public record Rejection(long request, Reason reason, String detail) implements Message.Response {
+    public record Rejection(Reason reason, String detail) implements Message.Response {
 
-        /** The kinds of reasons. The numbers are part of the protocol. */
+        /** The kinds of reasons. Their order is part of the protocol: append, never reorder. */
         public enum Reason {
             /** A reason that this version does not know. */
-            OTHER(0),
+            OTHER,
             /** The storage of the replica failed. */
-            STORAGE_FAILED(1),
+            STORAGE_FAILED,
             /** The replica was restarted since the handshake; nothing was applied. */
-            STALE_SESSION(2),
+            STALE_SESSION,
             /** The replica has a different placement of keys; nothing was applied. */
-            OTHER_PLACEMENT(3),
+            OTHER_PLACEMENT,
             /** The replica is overloaded; nothing was applied. */
-            OVERLOADED(4),
+            OVERLOADED,
             /** The replica's hint storage is full; nothing was applied. */
-            HINTS_FULL(5),
+            HINTS_FULL,
             /** The replica has lost data and is still copying it back; its state of the key is unknown. */
-            RECOVERING(6);
-
-            private final int number;
-
-            Reason(int number) {
-                this.number = number;
-            }
-
-            /**
-             * Returns the number in the protocol.
-             *
-             * @return the number, which never changes
-             */
-            public int number() {
-                return number;
-            }
+            RECOVERING
         }
     }
 }

@@ -10,19 +10,16 @@ public final class TransferProtocol {
     /**
      * Asks an owner how much it stores of a partition, for the plan of a change.
      *
-     * @param request the request id
      * @param partition the partition
-     * @param timeoutMicros how long the sender waits
      */
-    public record SizeRequest(long request, int partition, long timeoutMicros) implements Message.Request {}
+    public record SizeRequest(int partition) implements Message.PartitionRequest {}
 
     /**
      * Tells how much an owner stores of a partition.
      *
-     * @param request the request id
      * @param stores the stores that have records in it
      */
-    public record SizeResponse(long request, List<StoreSize> stores) implements Message.Response {
+    public record SizeResponse(List<StoreSize> stores) implements Message.Response {
 
         /**
          * The size of one store in the partition.
@@ -41,25 +38,21 @@ public final class TransferProtocol {
     /**
      * Reads the next records of a store in a partition, for a new owner (Dynamo §4.9, §6.2).
      *
-     * @param request the request id
      * @param store the store
      * @param partition the partition
      * @param from the range begins with this key of the application; empty for the first range
-     * @param timeoutMicros how long the sender waits
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record RangeRequest(long request, String store, int partition, byte[] from, long timeoutMicros)
-            implements Message.Request {}
+    public record RangeRequest(String store, int partition, byte[] from) implements Message.StoreRequest {}
 
     /**
      * Returns a range of records, tombstones included.
      *
-     * @param request the request id
      * @param entries the records, in the order of their keys
      * @param next the key with which the next range begins; empty if this is the last one
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record RangeResponse(long request, List<Entry> entries, byte[] next) implements Message.Response {
+    public record RangeResponse(List<Entry> entries, byte[] next) implements Message.Response {
 
         /**
          * A key and its record.

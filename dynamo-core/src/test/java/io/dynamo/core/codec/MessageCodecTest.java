@@ -117,13 +117,12 @@ class MessageCodecTest {
                 HANDSHAKE,
                 new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0, 0),
                 new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0, 0),
-                new GetReplicaRequest(11, "carts", KEY, 1_000_000),
-                new GetReplicaResponse(11, SET),
-                new GetReplicaResponse(11, VersionSet.EMPTY),
-                new PutReplicaRequest(0, "carts", KEY, SET, true, 1_000_000),
-                new PutReplicaResponse(12, true),
+                new GetReplicaRequest("carts", KEY),
+                new GetReplicaResponse(SET),
+                new GetReplicaResponse(VersionSet.EMPTY),
+                new PutReplicaRequest("carts", KEY, SET, true),
+                new PutReplicaResponse(true),
                 new CoordinatePutResponse(
-                        13,
                         CoordinatePutResponse.Failure.NONE,
                         "",
                         Outcome.NOT_APPLIED,
@@ -132,18 +131,16 @@ class MessageCodecTest {
                         List.of(answer),
                         Optional.of(DOT),
                         77),
-                new ListKeysRequest(14, "carts", 255, KEY, 256, 1_000_000),
-                new ListKeysResponse(14, List.of(new ListKeysResponse.Entry(KEY, SET.withoutValues())), true)));
+                new ListKeysRequest("carts", 255, KEY, 256),
+                new ListKeysResponse(List.of(new ListKeysResponse.Entry(KEY, SET.withoutValues())), true)));
         for (CoordinatePutRequest.EarlierAttempt earlier : CoordinatePutRequest.EarlierAttempt.values()) {
             byte[] value = earlier == CoordinatePutRequest.EarlierAttempt.AT_RECEIVER ? null : new byte[] {4};
             samples.add(new CoordinatePutRequest(
-                    13,
                     "carts",
                     KEY,
                     new CoordinatePutRequest.Write(ID, SEEN, value == null, 76, value, 0),
                     new CoordinatePutRequest.Quorum(2, 1, 0),
-                    earlier,
-                    1_000_000));
+                    earlier));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
             if (failure != CoordinatePutResponse.Failure.HINTS_FULL) {
@@ -151,18 +148,17 @@ class MessageCodecTest {
             }
         }
         for (Rejection.Reason reason : Rejection.Reason.values()) {
-            if (reason.number() < Rejection.Reason.HINTS_FULL.number()) {
-                samples.add(new Rejection(15, reason, "why"));
+            if (reason.compareTo(Rejection.Reason.HINTS_FULL) < 0) {
+                samples.add(new Rejection(reason, "why"));
             }
         }
         samples.addAll(ofHeartbeats());
-        samples.add(new PutReplicaRequest(16, "carts", KEY, SET, false, 1_000_000, SEEN));
-        samples.addAll(List.of(new ProbeRequest(0x1ff, 17, 800_000), new ProbeResponse(0x1ff)));
-        samples.add(new PutReplicaRequest(
-                17, "carts", KEY, SET, false, 1_000_000, CausalContext.EMPTY, List.of("b", "node-c")));
+        samples.add(new PutReplicaRequest("carts", KEY, SET, false, SEEN));
+        samples.addAll(List.of(new ProbeRequest(17), new ProbeResponse()));
+        samples.add(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, List.of("b", "node-c")));
         samples.addAll(List.of(
                 failed(CoordinatePutResponse.Failure.HINTS_FULL, answer),
-                new Rejection(15, Rejection.Reason.HINTS_FULL, "why")));
+                new Rejection(Rejection.Reason.HINTS_FULL, "why")));
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
         samples.addAll(ofMoves());
@@ -188,8 +184,7 @@ class MessageCodecTest {
 
     private static List<Message> ofRepeatedWrites() {
         return List.of(
-                new GetReplicaRequest(11, "carts", KEY, 1_000_000, Optional.of(ID)),
-                new GetReplicaResponse(11, SET, Optional.of(DOT)));
+                new GetReplicaRequest("carts", KEY, Optional.of(ID)), new GetReplicaResponse(SET, Optional.of(DOT)));
     }
 
     private static List<Message> ofWhatHeals() {
@@ -223,8 +218,8 @@ class MessageCodecTest {
     private static List<Message> ofThoseWhoForget() {
         PurgeRequest.Item entries = new PurgeRequest.Item(KEY, Digest.NONE, SEEN);
         return List.of(
-                new PurgeRequest(22, PurgeRequest.Step.PREPARE, 255, 300, "carts", List.of(entries), 1_000_000),
-                CompareRecordResponse.removed(21, SEEN));
+                new PurgeRequest(PurgeRequest.Step.PREPARE, 255, 300, "carts", List.of(entries)),
+                CompareRecordResponse.removed(SEEN));
     }
 
     private static Handshake ofAMovedMember() {
@@ -295,34 +290,31 @@ class MessageCodecTest {
 
     private static Message ofAValueThatExpires() {
         return new CoordinatePutRequest(
-                22,
                 "carts",
                 KEY,
                 new CoordinatePutRequest.Write(ID, SEEN, false, 76, new byte[] {4}, 60_000),
                 new CoordinatePutRequest.Quorum(2, 1, 0),
-                CoordinatePutRequest.EarlierAttempt.NONE,
-                1_000_000);
+                CoordinatePutRequest.EarlierAttempt.NONE);
     }
 
     private static List<Message> ofThoseWhoAreBehind() {
         return List.of(
                 new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300),
                 new HandshakeResponse(Verdict.taken("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301),
-                new Rejection(15, Rejection.Reason.RECOVERING, "why"),
-                new CompareTreesResponse(
-                        18, CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
+                new Rejection(Rejection.Reason.RECOVERING, "why"),
+                new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
 
     private static List<Message> ofMoves() {
         PartitionSummary summary = new PartitionSummary(300, new Digest(1, 2));
         return List.of(
                 ofAMovedMember(),
-                new CompareTreesResponse(18, CompareTreesResponse.State.READY, List.of(), false, summary),
-                new CompareTreesRequest(18, 255, 1, List.of(), true, 1_000_000),
-                new RangeRequest(23, "carts", 255, KEY, 1_000_000),
-                new RangeResponse(23, List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
-                new SizeRequest(24, 255, 1_000_000),
-                new SizeResponse(24, List.of(new SizeResponse.StoreSize("carts", 300, 70_000))));
+                new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), false, summary),
+                new CompareTreesRequest(255, 1, List.of(), true),
+                new RangeRequest("carts", 255, KEY),
+                new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
+                new SizeRequest(255),
+                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000))));
     }
 
     private static List<Message> ofTrees() {
@@ -331,20 +323,18 @@ class MessageCodecTest {
         TreeNode node = new TreeNode("carts", treeNodeId, Collections.nCopies(TreeNodeId.FAN_OUT, digest));
         TreeNode leaf = new TreeNode("carts", TreeNodeId.ROOT, List.of());
         List<Message> samples = new ArrayList<>(List.of(
-                new CompareTreesRequest(
-                        18, 255, 1, List.of(new CompareTreesRequest.Root("carts", digest)), false, 1_000_000),
-                new SubtreesRequest(19, "carts", 255, List.of(TreeNodeId.ROOT, treeNodeId), 1_000_000),
-                new SubtreesResponse(19, List.of(node)),
-                new LeafRequest(20, "carts", 255, treeNodeId, new byte[0], 256, 1_000_000),
-                new LeafRequest(20, "carts", 255, treeNodeId, new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9}, 256, 1_000_000),
-                new LeafResponse(20, List.of(new LeafResponse.Entry(KEY, digest)), true),
-                new CompareRecordRequest(21, "carts", KEY, SET.withoutValues(), 1_000_000),
-                new CompareRecordRequest(21, "carts", KEY, VersionSet.EMPTY, 1_000_000),
-                new CompareRecordResponse(21, SET, true),
-                new CompareRecordResponse(21, VersionSet.EMPTY, false)));
+                new CompareTreesRequest(255, 1, List.of(new CompareTreesRequest.Root("carts", digest)), false),
+                new SubtreesRequest("carts", 255, List.of(TreeNodeId.ROOT, treeNodeId)),
+                new SubtreesResponse(List.of(node)),
+                new LeafRequest("carts", 255, treeNodeId, new byte[0], 256),
+                new LeafRequest("carts", 255, treeNodeId, new byte[] {1, 2, 3, 4, 5, 6, 7, 8, 9}, 256),
+                new LeafResponse(List.of(new LeafResponse.Entry(KEY, digest)), true),
+                new CompareRecordRequest("carts", KEY, SET.withoutValues()),
+                new CompareRecordRequest("carts", KEY, VersionSet.EMPTY),
+                new CompareRecordResponse(SET, true),
+                new CompareRecordResponse(VersionSet.EMPTY, false)));
         for (CompareTreesResponse.State state : CompareTreesResponse.State.values()) {
             samples.add(new CompareTreesResponse(
-                    18,
                     state,
                     state == CompareTreesResponse.State.READY ? List.of(node, leaf) : List.of(),
                     false,
@@ -359,21 +349,21 @@ class MessageCodecTest {
         List<Message> samples = new ArrayList<>();
         PurgeRequest.Item item = new PurgeRequest.Item(KEY, digest);
         for (PurgeRequest.Step step : PurgeRequest.Step.values()) {
-            samples.add(new PurgeRequest(22, step, 255, 300, "carts", List.of(item, item), 1_000_000));
+            samples.add(new PurgeRequest(step, 255, 300, "carts", List.of(item, item)));
         }
-        samples.add(new PurgeResponse(22, 300, List.of(0, 255)));
-        samples.add(new PurgeResponse(22, 0, List.of()));
-        samples.add(CompareRecordResponse.removed(21, CausalContext.EMPTY));
+        samples.add(new PurgeResponse(300, List.of(0, 255)));
+        samples.add(new PurgeResponse(0, List.of()));
+        samples.add(CompareRecordResponse.removed(CausalContext.EMPTY));
         return samples;
     }
 
     private static CoordinatePutResponse failed(CoordinatePutResponse.Failure failure, ReplicaAnswer answer) {
-        return new CoordinatePutResponse(
-                13, failure, "why", Outcome.UNKNOWN, 2, 1, List.of(answer), Optional.empty(), 0);
+        return new CoordinatePutResponse(failure, "why", Outcome.UNKNOWN, 2, 1, List.of(answer), Optional.empty(), 0);
     }
 
     private static byte[] bytes(Message message) {
-        return MessageCodec.encode(new Envelope("a", 0x0102_0304_0506_0708L, 0x1112_1314_1516_1718L, message));
+        return MessageCodec.encode(
+                new Envelope("a", 0x0102_0304_0506_0708L, 0x1112_1314_1516_1718L, 300, 0x1ff, 1_000_000, message));
     }
 
     @Test
@@ -398,8 +388,8 @@ class MessageCodecTest {
     @Test
     void fieldOfAMessage_isFoundWhereItLies_andCopiedIfItIsInPieces() {
         byte[] message = {9, 1, 2, 3, 9};
-        Slice whole = ZeroCopyBytes.of(MessageCodec.wrap(new Slice(message, 1, 3)));
-        ByteString pieces = MessageCodec.wrap(new byte[200]).concat(MessageCodec.wrap(new byte[300]));
+        Slice whole = ZeroCopyBytes.of(Fields.wrap(new Slice(message, 1, 3)));
+        ByteString pieces = Fields.wrap(new byte[200]).concat(Fields.wrap(new byte[300]));
 
         assertThat(whole.array()).isSameAs(message);
         assertThat(whole.bytes()).containsExactly(1, 2, 3);
@@ -414,6 +404,9 @@ class MessageCodecTest {
             assertThat(back.from()).isEqualTo("a");
             assertThat(back.session()).isEqualTo(0x0102_0304_0506_0708L);
             assertThat(back.placement()).isEqualTo(0x1112_1314_1516_1718L);
+            assertThat(back.heard()).isEqualTo(300);
+            assertThat(back.request()).isEqualTo(0x1ff);
+            assertThat(back.timeoutMicros()).isEqualTo(1_000_000);
             assertThat(back.message())
                     .usingRecursiveComparison()
                     .ignoringFieldsMatchingRegexes(".*encoded")
@@ -441,19 +434,10 @@ class MessageCodecTest {
     }
 
     @Test
-    void whatTheSenderHasHeard_goesWithEveryMessage_inTheSameBytesForEver() {
-        byte[] bytes = MessageCodec.encode(new Envelope("a", 1, 2, 300, new ProbeResponse(0x1ff)));
-
-        assertThat(MessageCodec.decode(bytes).heard()).isEqualTo(300);
-        assertThat(HexFormat.of().formatHex(bytes))
-                .isEqualTo("0a01611101000000000000001902000000000000008a0109" + "09ff01000000000000" + "d001ac02");
-    }
-
-    @Test
     void hintForMoreNodesThanAnyKeyHas_isRefused() {
         List<String> many = IntStream.range(0, 51).mapToObj(i -> "n" + i).toList();
 
-        byte[] bytes = bytes(new PutReplicaRequest(17, "carts", KEY, SET, false, 1_000_000, CausalContext.EMPTY, many));
+        byte[] bytes = bytes(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, many));
 
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
                 .isInstanceOf(IllegalArgumentException.class)

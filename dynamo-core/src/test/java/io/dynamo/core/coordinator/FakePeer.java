@@ -10,6 +10,9 @@ import java.util.List;
 public final class FakePeer implements Peer {
 
     final List<Message.Request> received = new ArrayList<>();
+    /** The id of the last request, for a reply. */
+    long lastId;
+
     boolean isSuspected;
     int asked;
     int replies;
@@ -28,7 +31,7 @@ public final class FakePeer implements Peer {
         this.isSelf = isSelf;
     }
 
-    /** The last request, for a reply. */
+    /** The last request. */
     Message.Request last() {
         return received.get(received.size() - 1);
     }
@@ -54,12 +57,16 @@ public final class FakePeer implements Peer {
     }
 
     @Override
-    public boolean send(Message message) {
-        if (isLinked && !isGone && message instanceof Message.Request request) {
+    public boolean send(long id, long timeoutMicros, Message.Request request) {
+        if (isLinked && !isGone) {
             received.add(request);
+            lastId = id;
         }
         return isLinked && !isGone;
     }
+
+    @Override
+    public void reply(long id, Message.Response response) {}
 
     @Override
     public long overdueNanos() {

@@ -161,8 +161,8 @@ class FallbackTest {
         b.isSuspected = false;
         runtime.advance(2 * SECOND);
         for (FakePeer owner : List.of(a, b)) {
-            PutReplicaRequest sent = (PutReplicaRequest) owner.last();
-            lane.execute(() -> home.requests.onResponse(owner, new PutReplicaResponse(sent.request(), false)));
+            assertThat(owner.last()).isInstanceOf(PutReplicaRequest.class);
+            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false)));
         }
         runtime.advance(10 * SECOND);
         runtime.advance(10 * SECOND);
@@ -299,8 +299,8 @@ class FallbackTest {
     }
 
     private void answer(FakePeer peer, VersionSet set) {
-        GetReplicaRequest request = (GetReplicaRequest) peer.last();
-        lane.execute(() -> home.requests.onResponse(peer, new GetReplicaResponse(request.request(), set)));
+        assertThat(peer.last()).isInstanceOf(GetReplicaRequest.class);
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new GetReplicaResponse(set)));
     }
 
     @Test

@@ -412,13 +412,13 @@ class QuorumRequestTest {
     }
 
     private void acknowledge(FakePeer peer) {
-        PutReplicaRequest request = (PutReplicaRequest) peer.last();
-        lane.execute(() -> home.requests.onResponse(peer, new PutReplicaResponse(request.request(), false)));
+        assertThat(peer.last()).isInstanceOf(PutReplicaRequest.class);
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new PutReplicaResponse(false)));
     }
 
     private void answer(FakePeer peer, VersionSet set) {
-        GetReplicaRequest request = (GetReplicaRequest) peer.last();
-        lane.execute(() -> home.requests.onResponse(peer, new GetReplicaResponse(request.request(), set)));
+        assertThat(peer.last()).isInstanceOf(GetReplicaRequest.class);
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new GetReplicaResponse(set)));
     }
 
     private static VersionSet set() {

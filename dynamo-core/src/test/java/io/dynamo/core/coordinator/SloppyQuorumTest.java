@@ -165,9 +165,9 @@ class SloppyQuorumTest {
     void ownerThatRefusesLate_getsAMissedWrite_andNoOtherNodeIsAsked() {
         put(plan(2, 0));
         acknowledge(c);
-        long request = ((PutReplicaRequest) b.last()).request();
+        long request = b.lastId;
         lane.execute(
-                () -> home.requests.onResponse(b, new Rejection(request, Rejection.Reason.STORAGE_FAILED, "broken")));
+                () -> home.requests.onResponse(b, request, new Rejection(Rejection.Reason.STORAGE_FAILED, "broken")));
         assertThat(missedWrites()).isEqualTo(1);
         assertThat(d.received).isEmpty();
     }
@@ -180,8 +180,8 @@ class SloppyQuorumTest {
     void refusedHint_goesToTheNext() {
         b.isSuspected = true;
         CompletableFuture<CoordinatedWrite> result = put(plan(3, 0));
-        long request = ((PutReplicaRequest) d.last()).request();
-        lane.execute(() -> home.requests.onResponse(d, new Rejection(request, Rejection.Reason.HINTS_FULL, "full")));
+        long request = d.lastId;
+        lane.execute(() -> home.requests.onResponse(d, request, new Rejection(Rejection.Reason.HINTS_FULL, "full")));
         assertThat(hintFor(e)).containsExactly("b");
         acknowledge(e);
         acknowledge(c);
@@ -264,9 +264,9 @@ class SloppyQuorumTest {
         CompletableFuture<CoordinatedRead> result = get(READ);
         answer(d.received.isEmpty() ? e : d, VersionSet.EMPTY);
         for (FakePeer owner : List.of(b, c)) {
-            long request = ((GetReplicaRequest) owner.last()).request();
+            long request = owner.lastId;
             lane.execute(() -> home.requests.onResponse(
-                    owner, new Rejection(request, Rejection.Reason.STORAGE_FAILED, "the disk is broken")));
+                    owner, request, new Rejection(Rejection.Reason.STORAGE_FAILED, "the disk is broken")));
         }
         answer(d.received.isEmpty() ? d : e, VersionSet.EMPTY);
         assertThat(result).isCompletedExceptionally();
@@ -307,13 +307,13 @@ class SloppyQuorumTest {
     }
 
     private void acknowledge(FakePeer peer) {
-        PutReplicaRequest request = (PutReplicaRequest) peer.last();
-        lane.execute(() -> home.requests.onResponse(peer, new PutReplicaResponse(request.request(), false)));
+        assertThat(peer.last()).isInstanceOf(PutReplicaRequest.class);
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new PutReplicaResponse(false)));
     }
 
     private void answer(FakePeer peer, VersionSet set) {
-        GetReplicaRequest request = (GetReplicaRequest) peer.last();
-        lane.execute(() -> home.requests.onResponse(peer, new GetReplicaResponse(request.request(), set)));
+        assertThat(peer.last()).isInstanceOf(GetReplicaRequest.class);
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new GetReplicaResponse(set)));
     }
 
     private static VersionSet set() {

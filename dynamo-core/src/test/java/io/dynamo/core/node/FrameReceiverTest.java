@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Malformed frames and those of strangers are dropped. */
 class FrameReceiverTest {
 
-    private static final GetReplicaRequest GET = new GetReplicaRequest(7, "notes", new byte[900], 1_000_000);
+    private static final GetReplicaRequest GET = new GetReplicaRequest("notes", new byte[900]);
 
     private final List<Message> received = new ArrayList<>();
     private final FrameReceiver receiver =
@@ -22,7 +22,7 @@ class FrameReceiverTest {
 
     @Test
     void frameThatNamesAnotherSenderThanItsStream_isDropped() {
-        Frame ofB = new MessageFrame(new Envelope("b", 1, 2, GET));
+        Frame ofB = new MessageFrame(new Envelope("b", 1, 2, 0, 7, 1_000_000, GET));
         receiver.from("shop-client").receive(ofB);
         receiver.from("c").receive(Frame.of(ofB.bytes()));
         assertThat(received).isEmpty();
@@ -35,7 +35,7 @@ class FrameReceiverTest {
     void whoIsNoMember_isToldSo() {
         assertThat(receiver.refusal("b")).isEmpty();
         assertThat(receiver.refusal("shop-client")).contains("not a member", "cluster.seeds");
-        receiver.receive(new MessageFrame(new Envelope("shop-client", 1, 2, GET)));
+        receiver.receive(new MessageFrame(new Envelope("shop-client", 1, 2, 0, 7, 1_000_000, GET)));
         assertThat(received).isEmpty();
     }
 

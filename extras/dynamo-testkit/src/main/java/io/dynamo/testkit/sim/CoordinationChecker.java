@@ -62,11 +62,10 @@ final class CoordinationChecker {
     private record Forward(WriteId id, String node) {}
 
     /** Notes that a node forwards a write to another. */
-    void forwarded(String from, String to, CoordinatePutRequest request, String key) {
+    void forwarded(String from, String to, long requestId, CoordinatePutRequest request, String key) {
         // A request may be forwarded to several nodes, one after the other.
         forwards.put(
-                from + "/" + request.request() + "/" + to,
-                new Forward(request.write().id(), to));
+                from + "/" + requestId + "/" + to, new Forward(request.write().id(), to));
         Asked asked = find(request.write().id(), to, key);
         if (request.earlier() == EarlierAttempt.ELSEWHERE) {
             asked.isWarned = true;
@@ -76,8 +75,8 @@ final class CoordinationChecker {
     }
 
     /** Notes the response. A node that refused does not count as an earlier coordinator. */
-    void answered(String from, String to, CoordinatePutResponse response) {
-        Forward forward = forwards.get(to + "/" + response.request() + "/" + from);
+    void answered(String from, String to, long requestId, CoordinatePutResponse response) {
+        Forward forward = forwards.get(to + "/" + requestId + "/" + from);
         boolean isRefusal = response.failure() != Failure.NONE && response.outcome() == Outcome.NOT_APPLIED;
         if (forward != null && isRefusal) {
             byWrite.getOrDefault(forward.id(), new ArrayList<>())

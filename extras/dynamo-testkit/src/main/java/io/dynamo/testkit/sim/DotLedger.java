@@ -10,6 +10,7 @@ import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
+import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -58,11 +59,12 @@ final class DotLedger {
 
     /** Records the versions in a frame. */
     void sent(String from, String to, Frame frame) {
-        Message message = MessageFrame.open(frame).message();
+        Envelope envelope = MessageFrame.open(frame);
+        Message message = envelope.message();
         if (message instanceof CoordinatePutRequest put) {
-            coordinationChecker.forwarded(from, to, put, nameOf(put.store(), put.key()));
+            coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {
-            coordinationChecker.answered(from, to, answer);
+            coordinationChecker.answered(from, to, envelope.request(), answer);
         } else if (message instanceof GetReplicaRequest get) {
             coordinationChecker.looked(from, nameOf(get.store(), get.key()));
         } else if (message instanceof PutReplicaRequest put) {

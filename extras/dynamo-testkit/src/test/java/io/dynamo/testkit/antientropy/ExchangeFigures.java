@@ -98,6 +98,6 @@ final class ExchangeFigures {
 
     private void give(String id, VersionSet set) {
         String other = id.equals("a") ? "b" : "a";
-        cluster.tell(other, id, new PutReplicaRequest(1, "notes", bytes("key" + written), set, false, 1_000_000));
+        cluster.tell(other, id, new PutReplicaRequest("notes", bytes("key" + written), set, false));
     }
 }

@@ -53,7 +53,7 @@ class ExchangeTest {
     /** Gives a node a record that the other has not. */
     private static void give(TestCluster cluster, String id, String key, VersionSet set) {
         String other = id.equals("a") ? "b" : "a";
-        cluster.tell(other, id, new PutReplicaRequest(1, "notes", bytes(key), set, false, 1_000_000));
+        cluster.tell(other, id, new PutReplicaRequest("notes", bytes(key), set, false));
     }
 
     private static ExchangeResult compare(TestCluster cluster, String id, int partition) {
@@ -247,7 +247,7 @@ class ExchangeTest {
     void fallback_comparesNothing() {
         try (TestCluster cluster = TestCluster.of(4, "anti-entropy.interval", "5s")) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", HintsTest.hint(1, key, write(1, "one"), "c"));
+            cluster.tell("a", "d", HintsTest.hint(key, write(1, "one"), "c"));
             cluster.kill("c");
             cluster.time.run(LONG);
 

@@ -41,8 +41,7 @@ class StrangersJoinTest {
             JoinRequest request = new JoinRequest("other\ncluster", address, 1, "", List.of(), 0, new byte[0]);
             for (int i = 0; i < 30; i++) {
                 stranger.send(
-                        new Address("test", TestCluster.FIRST_PORT),
-                        new MessageFrame(new Envelope("x", 0, 0, request)));
+                        new Address("test", TestCluster.FIRST_PORT), new MessageFrame(new Envelope("x", request)));
                 cluster.time.run(Duration.ofMillis(500));
             }
 
@@ -64,8 +63,6 @@ class StrangersJoinTest {
                     new Address("test", TestCluster.FIRST_PORT),
                     new MessageFrame(new Envelope(
                             "x",
-                            0,
-                            0,
                             new ClusterStateMessage("dynamo", ClusterStateCodec.encode(grown), "", new byte[32]))));
             cluster.time.run(Duration.ofSeconds(1));
 
@@ -90,8 +87,8 @@ class StrangersJoinTest {
         byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16, 3));
 
         joining.receive(Frame.of(new byte[] {1, 2, 3}));
-        joining.receive(new MessageFrame(
-                new Envelope("stranger", 0, 0, new ClusterStateMessage("dynamo", state, "", new byte[32]))));
+        joining.receive(
+                new MessageFrame(new Envelope("stranger", new ClusterStateMessage("dynamo", state, "", new byte[32]))));
 
         assertThat(joined).isNotDone();
     }

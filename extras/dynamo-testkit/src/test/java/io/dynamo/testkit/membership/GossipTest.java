@@ -339,7 +339,7 @@ class GossipTest {
             damaged[damaged.length - 1] ^= 1;
             tell(cluster, "c", "b", damaged);
             // It does not know the session of b, which only linked members know.
-            Envelope forged = new Envelope("c", 0, 0, new DirectoryTableMessage(strange, true));
+            Envelope forged = new Envelope("c", new DirectoryTableMessage(strange, true));
             cluster.network.repeat(new Sent("c", "b", forged));
             cluster.time.run(Duration.ofMillis(10));
 

@@ -13,9 +13,9 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.handoff.HintQuota;
+import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.RingMember;
@@ -190,11 +190,23 @@ public final class TestCluster implements AutoCloseable {
         return running.get(id).core();
     }
 
-    /** Sends what no node would send by itself. */
-    public void tell(String from, String to, Message message) {
-        Peer[] all = running.get(from).core().routing().preferenceList(0);
-        Arrays.stream(all).filter(peer -> peer.id().equals(to)).forEach(peer -> peer.send(message));
+    /** Sends a request that no node would send by itself. */
+    public void tell(String from, String to, Message.Request request) {
+        link(from, to).send(1, 1_000_000, request);
         time.run(Duration.ofMillis(2));
+    }
+
+    /** Sends a notice that no node would send by itself. */
+    public void tell(String from, String to, Message.Notice notice) {
+        link(from, to).send(notice);
+        time.run(Duration.ofMillis(2));
+    }
+
+    private PeerLink link(String from, String to) {
+        return (PeerLink) Arrays.stream(running.get(from).core().routing().preferenceList(0))
+                .filter(peer -> peer.id().equals(to))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** What a node holds for others. */

@@ -97,7 +97,7 @@ class CoordinationCheckerTest {
     @Test
     void firstNode_refused_wasNotAsked() {
         ask("a", EarlierAttempt.NONE);
-        coordinationChecker.answered("a", "asker", refusal());
+        coordinationChecker.answered("a", "asker", 7, refusal());
         ask("b", EarlierAttempt.NONE);
         coordinationChecker.repeated("a", WRITE, "k");
         coordinationChecker.looked("a", "k");
@@ -107,7 +107,6 @@ class CoordinationCheckerTest {
 
     private static CoordinatePutResponse refusal() {
         return new CoordinatePutResponse(
-                7,
                 CoordinatePutResponse.Failure.STORAGE,
                 "full",
                 Outcome.NOT_APPLIED,
@@ -122,14 +121,13 @@ class CoordinationCheckerTest {
         coordinationChecker.forwarded(
                 "asker",
                 node,
+                7,
                 new CoordinatePutRequest(
-                        7,
                         "things",
                         new byte[] {1},
                         new CoordinatePutRequest.Write(WRITE, CausalContext.EMPTY, true, 0, new byte[] {2}, 0),
                         new CoordinatePutRequest.Quorum(2, 0, 0),
-                        earlier,
-                        1_000),
+                        earlier),
                 "k");
     }
 }

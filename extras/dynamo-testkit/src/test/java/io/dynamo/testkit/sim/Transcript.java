@@ -114,7 +114,7 @@ final class Transcript {
     /** One member is made to tell another what it would not tell by itself. */
     void forge(String from, String to, Message message) {
         Envelope last = Objects.requireNonNull(heard.get(to));
-        Envelope forged = new Envelope(from, last.session(), last.placement(), last.heard(), message);
+        Envelope forged = new Envelope(from, last.session(), last.placement(), last.heard(), 1, 1_000_000, message);
         Objects.requireNonNull(cluster.machine(from).run)
                 .transport
                 .send(cluster.machine(to).member.address(), new MessageFrame(forged));
@@ -254,16 +254,16 @@ final class Transcript {
             heard.put(id(to), envelope);
         }
         isLost = lost.test(route, message) || cluster.network().isCut(from, to);
-        String what = describe(message);
+        String what = describe(message, envelope.request());
         // Comparisons begin again and again; one that is lost is not worth telling.
         if (what != null && !(isLost && message instanceof CompareTreesRequest)) {
             say("  " + route + ": " + what + (isLost ? " (lost)" : ""));
         }
     }
 
-    private static @Nullable String describe(Message message) {
+    private static @Nullable String describe(Message message, long request) {
         if (message instanceof PutReplicaRequest put) {
-            String verb = put.request() == 0 ? "repair " : "store ";
+            String verb = request == 0 ? "repair " : "store ";
             String forWhom = put.hintFor().isEmpty() ? "" : ", with a hint for " + String.join(" and ", put.hintFor());
             return verb + utf8(put.key()) + ", which is " + describe(put.set()) + forWhom;
         }

@@ -67,11 +67,11 @@ class DeadlineTest {
             List<Long> puts = new ArrayList<>();
             cluster.network
                     .sent(PutReplicaRequest.class)
-                    .forEach(sent -> puts.add(((PutReplicaRequest) sent.message()).timeoutMicros()));
+                    .forEach(sent -> puts.add(sent.envelope().timeoutMicros()));
             List<Long> gets = new ArrayList<>();
             cluster.network
                     .sent(GetReplicaRequest.class)
-                    .forEach(sent -> gets.add(((GetReplicaRequest) sent.message()).timeoutMicros()));
+                    .forEach(sent -> gets.add(sent.envelope().timeoutMicros()));
             for (List<Long> left : List.of(puts, gets)) {
                 assertThat(left).hasSizeGreaterThan(2).allMatch(micros -> micros > 0 && micros <= 400_000);
                 assertThat(left.get(left.size() - 1))
@@ -103,8 +103,8 @@ class DeadlineTest {
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.network.sent(CoordinatePutRequest.class))
-                    .allSatisfy(sent -> assertThat(((CoordinatePutRequest) sent.message()).timeoutMicros())
-                            .isBetween(1L, 300_000L));
+                    .allSatisfy(
+                            sent -> assertThat(sent.envelope().timeoutMicros()).isBetween(1L, 300_000L));
             // Its own default would have been a second.
             assertThat(answered).isNotEmpty().allMatch(after -> after.compareTo(Duration.ofMillis(310)) < 0);
         }

@@ -308,12 +308,10 @@ class PurgeTest {
                     "a",
                     "d",
                     new PutReplicaRequest(
-                            0,
                             "notes",
                             key.getBytes(StandardCharsets.UTF_8),
                             cluster.held("a", key),
                             false,
-                            1_000_000,
                             io.dynamo.core.versioning.CausalContext.EMPTY,
                             List.of("b")));
             assertThat(cluster.hints("d").count()).isEqualTo(1);
@@ -421,9 +419,9 @@ class PurgeTest {
                 .envelope();
         PurgeRequest.Item item =
                 new PurgeRequest.Item(name, Digest.of(placed.bytes(), cluster.held(to, key)), CausalContext.EMPTY);
-        PurgeRequest order =
-                new PurgeRequest(9_999, Step.COMMIT, placed.partition(), epoch, "notes", List.of(item), 1_000_000);
-        Envelope forged = new Envelope(from, known.session(), known.placement(), known.heard(), order);
+        PurgeRequest order = new PurgeRequest(Step.COMMIT, placed.partition(), epoch, "notes", List.of(item));
+        Envelope forged =
+                new Envelope(from, known.session(), known.placement(), known.heard(), 9_999, 1_000_000, order);
         cluster.network.repeat(new TestNetwork.Sent(from, to, forged));
         cluster.time.run(Duration.ofSeconds(1));
     }

@@ -183,12 +183,10 @@ class VectorPruningTest {
                     first,
                     "d",
                     new PutReplicaRequest(
-                            0,
                             "notes",
                             key.getBytes(StandardCharsets.UTF_8),
                             cluster.held(first, key),
                             false,
-                            1_000_000,
                             CausalContext.EMPTY,
                             List.of(cluster.preferenceList(key).get(1))));
             assertThat(cluster.hints("d").count()).isEqualTo(1);

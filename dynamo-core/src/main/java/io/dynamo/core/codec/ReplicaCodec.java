@@ -1,0 +1,260 @@
+package io.dynamo.core.codec;
+
+import static io.dynamo.core.codec.Fields.byNumber;
+import static io.dynamo.core.codec.Fields.context;
+import static io.dynamo.core.codec.Fields.map;
+import static io.dynamo.core.codec.Fields.set;
+import static io.dynamo.core.codec.Fields.wrap;
+
+import com.google.protobuf.ByteString;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.WriteId;
+import io.dynamo.core.codec.proto.Wire;
+import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Encodes the messages of gets, puts and key listings. */
+final class ReplicaCodec {
+
+    // The index in this list is the number in the protocol: append, never reorder.
+    private static final List<ReplicaAnswer.Status> STATUSES = List.of(
+            ReplicaAnswer.Status.ACKNOWLEDGED,
+            ReplicaAnswer.Status.HINTED,
+            ReplicaAnswer.Status.VALUE,
+            ReplicaAnswer.Status.TOMBSTONE,
+            ReplicaAnswer.Status.NOT_FOUND,
+            ReplicaAnswer.Status.FAILED,
+            ReplicaAnswer.Status.UNREACHABLE,
+            ReplicaAnswer.Status.NO_ANSWER);
+    private static final List<Rejection.Reason> REASONS = List.of(Rejection.Reason.values());
+    private static final List<CoordinatePutResponse.Failure> FAILURES = List.of(CoordinatePutResponse.Failure.values());
+
+    private static final int HINT_FOR_MAX = 50;
+
+    static final List<Row> ROWS = List.of(
+            Row.of(
+                    MessageCase.GET_REPLICA,
+                    GetReplicaRequest.class,
+                    (out, get) -> out.setGetReplica(encode(get)),
+                    Wire.Envelope::getGetReplica,
+                    ReplicaCodec::decode),
+            Row.of(
+                    MessageCase.GET_REPLICA_RESPONSE,
+                    GetReplicaResponse.class,
+                    (out, get) -> out.setGetReplicaResponse(Wire.GetReplicaResponse.newBuilder()
+                            .setSet(wrap(get.set()))
+                            .setMinted(dot(get.minted()))),
+                    Wire.Envelope::getGetReplicaResponse,
+                    in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()))),
+            Row.of(
+                    MessageCase.PUT_REPLICA,
+                    PutReplicaRequest.class,
+                    (out, put) -> out.setPutReplica(Wire.PutReplicaRequest.newBuilder()
+                            .setStore(put.store())
+                            .setKey(wrap(put.key()))
+                            .setSet(wrap(put.set()))
+                            .setSync(put.sync())
+                            .setForgotten(wrap(put.forgotten()))
+                            .addAllHintFor(put.hintFor())),
+                    Wire.Envelope::getPutReplica,
+                    in -> new PutReplicaRequest(
+                            in.getStore(),
+                            in.getKey().toByteArray(),
+                            set(in.getSet()),
+                            in.getSync(),
+                            context(in.getForgotten()),
+                            targets(in.getHintForList()))),
+            Row.of(
+                    MessageCase.PUT_REPLICA_RESPONSE,
+                    PutReplicaResponse.class,
+                    (out, put) -> out.setPutReplicaResponse(
+                            Wire.PutReplicaResponse.newBuilder().setMayDrop(put.mayDrop())),
+                    Wire.Envelope::getPutReplicaResponse,
+                    in -> new PutReplicaResponse(in.getMayDrop())),
+            Row.of(
+                    MessageCase.COORDINATE_PUT,
+                    CoordinatePutRequest.class,
+                    (out, put) -> out.setCoordinatePut(encode(put)),
+                    Wire.Envelope::getCoordinatePut,
+                    ReplicaCodec::decode),
+            Row.of(
+                    MessageCase.COORDINATE_PUT_RESPONSE,
+                    CoordinatePutResponse.class,
+                    (out, put) -> out.setCoordinatePutResponse(Wire.CoordinatePutResponse.newBuilder()
+                            .setFailure(FAILURES.indexOf(put.failure()))
+                            .setReason(put.reason())
+                            .setUnknown(put.outcome() == Outcome.UNKNOWN)
+                            .setRequired(put.required())
+                            .setAcknowledged(put.acknowledged())
+                            .addAllAnswers(map(put.answers(), ReplicaCodec::encode))
+                            .setDot(dot(put.dot()))
+                            .setTimestamp(put.timestamp())),
+                    Wire.Envelope::getCoordinatePutResponse,
+                    in -> new CoordinatePutResponse(
+                            byNumber(FAILURES, in.getFailure(), CoordinatePutResponse.Failure.STORAGE),
+                            in.getReason(),
+                            in.getUnknown() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                            in.getRequired(),
+                            in.getAcknowledged(),
+                            map(in.getAnswersList(), ReplicaCodec::decode),
+                            dot(in.getDot()),
+                            in.getTimestamp())),
+            Row.of(
+                    MessageCase.LIST_KEYS,
+                    ListKeysRequest.class,
+                    (out, list) -> out.setListKeys(Wire.ListKeysRequest.newBuilder()
+                            .setStore(list.store())
+                            .setPartition(list.partition())
+                            .setAfter(wrap(list.after()))
+                            .setLimit(list.limit())),
+                    Wire.Envelope::getListKeys,
+                    in -> new ListKeysRequest(
+                            in.getStore(), in.getPartition(), in.getAfter().toByteArray(), in.getLimit())),
+            Row.of(
+                    MessageCase.LIST_KEYS_RESPONSE,
+                    ListKeysResponse.class,
+                    (out, list) -> out.setListKeysResponse(Wire.ListKeysResponse.newBuilder()
+                            .addAllEntries(map(list.entries(), ReplicaCodec::encode))
+                            .setMore(list.more())),
+                    Wire.Envelope::getListKeysResponse,
+                    in -> new ListKeysResponse(map(in.getEntriesList(), ReplicaCodec::decode), in.getMore())),
+            Row.of(
+                    MessageCase.REJECTION,
+                    Rejection.class,
+                    (out, rejection) -> out.setRejection(Wire.Rejection.newBuilder()
+                            .setReason(REASONS.indexOf(rejection.reason()))
+                            .setDetail(rejection.detail())),
+                    Wire.Envelope::getRejection,
+                    in -> new Rejection(
+                            byNumber(REASONS, in.getReason(), Rejection.Reason.OTHER),
+                            ForeignText.shown(in.getDetail()))));
+
+    private ReplicaCodec() {}
+
+    private static Wire.GetReplicaRequest.Builder encode(GetReplicaRequest get) {
+        Wire.GetReplicaRequest.Builder out =
+                Wire.GetReplicaRequest.newBuilder().setStore(get.store()).setKey(wrap(get.key()));
+        get.repeated()
+                .ifPresent(id ->
+                        out.setRepeated(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
+        return out;
+    }
+
+    private static GetReplicaRequest decode(Wire.GetReplicaRequest in) {
+        return new GetReplicaRequest(
+                in.getStore(),
+                in.getKey().toByteArray(),
+                in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty());
+    }
+
+    private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {
+        CoordinatePutRequest.Write write = put.write();
+        Wire.CoordinatePutRequest.Builder out = Wire.CoordinatePutRequest.newBuilder()
+                .setStore(put.store())
+                .setKey(wrap(put.key()))
+                .setSeen(wrap(write.seen()))
+                .setBlind(write.blind())
+                .setSeenTimestamp(write.seenTimestamp())
+                .setIdMillis(write.id().epochMillis())
+                .setIdRandom(write.id().random())
+                .setReadFirst(put.earlier() == CoordinatePutRequest.EarlierAttempt.ELSEWHERE)
+                .setFirst(put.earlier() == CoordinatePutRequest.EarlierAttempt.NONE)
+                .setW(put.quorum().w())
+                .setPw(put.quorum().pw())
+                .setDurable(put.quorum().durable())
+                .setExpiresAfterMillis(write.expiresAfterMillis());
+        byte[] value = write.value();
+        return value == null ? out.setTombstone(true) : out.setValue(wrap(value));
+    }
+
+    private static CoordinatePutRequest decode(Wire.CoordinatePutRequest in) {
+        CoordinatePutRequest.Write write = new CoordinatePutRequest.Write(
+                new WriteId(in.getIdMillis(), in.getIdRandom()),
+                context(in.getSeen()),
+                in.getBlind(),
+                in.getSeenTimestamp(),
+                in.getTombstone() ? null : in.getValue().toByteArray(),
+                in.getExpiresAfterMillis());
+        return new CoordinatePutRequest(
+                in.getStore(),
+                in.getKey().toByteArray(),
+                write,
+                new CoordinatePutRequest.Quorum(in.getW(), in.getPw(), in.getDurable()),
+                earlier(in));
+    }
+
+    private static Wire.Answer encode(ReplicaAnswer answer) {
+        return Wire.Answer.newBuilder()
+                .setNode(answer.node())
+                .setStatus(STATUSES.indexOf(answer.status()))
+                .setElapsedNanos(answer.elapsed().toNanos())
+                .setDetail(answer.detail())
+                .build();
+    }
+
+    private static ReplicaAnswer decode(Wire.Answer in) {
+        return new ReplicaAnswer(
+                in.getNode(),
+                byNumber(STATUSES, in.getStatus(), ReplicaAnswer.Status.FAILED),
+                Duration.ofNanos(in.getElapsedNanos()),
+                in.getDetail());
+    }
+
+    private static Wire.KeyEntry encode(ListKeysResponse.Entry entry) {
+        return Wire.KeyEntry.newBuilder()
+                .setKey(wrap(entry.key()))
+                .setSet(wrap(entry.set()))
+                .build();
+    }
+
+    private static ListKeysResponse.Entry decode(Wire.KeyEntry in) {
+        return new ListKeysResponse.Entry(in.getKey().toByteArray(), set(in.getSet()));
+    }
+
+    private static CoordinatePutRequest.EarlierAttempt earlier(Wire.CoordinatePutRequest in) {
+        if (in.getReadFirst()) {
+            return CoordinatePutRequest.EarlierAttempt.ELSEWHERE;
+        }
+        return in.getFirst()
+                ? CoordinatePutRequest.EarlierAttempt.NONE
+                : CoordinatePutRequest.EarlierAttempt.AT_RECEIVER;
+    }
+
+    private static List<String> targets(List<String> hintFor) {
+        if (hintFor.size() > HINT_FOR_MAX) {
+            throw new IllegalArgumentException(
+                    "a hint for " + hintFor.size() + " nodes; at most " + HINT_FOR_MAX + " allowed");
+        }
+        return List.copyOf(hintFor);
+    }
+
+    private static ByteString dot(Optional<Dot> dot) {
+        return dot.map(one -> wrap(CausalContext.EMPTY.with(one))).orElse(ByteString.EMPTY);
+    }
+
+    private static Optional<Dot> dot(ByteString bytes) {
+        if (bytes.isEmpty()) {
+            return Optional.empty();
+        }
+        CausalContext context = context(bytes);
+        List<Dot> dots = context.vector().isEmpty() ? context.detached() : context.vector();
+        if (dots.size() != 1) {
+            throw new IllegalArgumentException("a response with " + dots.size() + " dots; expected 1");
+        }
+        return Optional.of(dots.get(0));
+    }
+}
