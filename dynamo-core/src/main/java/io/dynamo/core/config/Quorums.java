@@ -78,6 +78,6 @@ public final class Quorums {
 
     /** Returns the name of the setting that is N of a store. */
     public static String settingOfN(String store) {
-        return store.isEmpty() ? Schema.N.name() : Schema.STORE_N.at(store);
+        return store.isEmpty() ? Schema.N.name() : StoreSchema.STORE_N.at(store);
     }
 }

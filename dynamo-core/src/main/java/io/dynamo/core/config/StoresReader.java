@@ -64,14 +64,14 @@ final class StoresReader {
 
     private StoreSettings store(String name) {
         Count n = storeN(name);
-        Mode mode = Mode.valueOf(raw.read(Schema.STORE_MODE, name).toUpperCase(Locale.ROOT));
-        Optional<String> reconciler = raw.find(Schema.STORE_RECONCILER, name);
+        Mode mode = Mode.valueOf(raw.read(StoreSchema.STORE_MODE, name).toUpperCase(Locale.ROOT));
+        Optional<String> reconciler = raw.find(StoreSchema.STORE_RECONCILER, name);
         if (mode == Mode.LWW && reconciler.isPresent() && !reconciler.get().equals(LAST_WRITE_WINS)) {
             raw.refuse(
-                    Schema.STORE_RECONCILER.at(name),
-                    LAST_WRITE_WINS + ", because " + raw.show(Schema.STORE_MODE.at(name)));
+                    StoreSchema.STORE_RECONCILER.at(name),
+                    LAST_WRITE_WINS + ", because " + raw.show(StoreSchema.STORE_MODE.at(name)));
         }
-        Optional<StoreDurability> durability = raw.find(Schema.STORE_DURABILITY, name)
+        Optional<StoreDurability> durability = raw.find(StoreSchema.STORE_DURABILITY, name)
                 .map(text ->
                         StoreDurability.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_')));
         return new StoreSettings(
@@ -79,20 +79,21 @@ final class StoresReader {
                 mode,
                 durability,
                 writeBuffer(name, durability),
-                raw.read(Schema.STORE_BLIND_PUT, name).equals("allow"),
+                raw.read(StoreSchema.STORE_BLIND_PUT, name).equals("allow"),
                 clockTruncation(name, n),
-                raw.read(Schema.STORE_EXPIRES_AFTER, name),
+                raw.read(StoreSchema.STORE_EXPIRES_AFTER, name),
                 reconciler,
                 defaults(name, n));
     }
 
     /** Requires an explicit durability, because the default of the engine may be {@code sync}. */
     private Optional<Integer> writeBuffer(String name, Optional<StoreDurability> durability) {
-        Optional<Integer> objectsMax = raw.read(Schema.STORE_UNSYNCED_WRITES_MAX, name);
+        Optional<Integer> objectsMax = raw.read(StoreSchema.STORE_UNSYNCED_WRITES_MAX, name);
         if (objectsMax.isPresent() && durability.orElse(StoreDurability.SYNC) == StoreDurability.SYNC) {
             raw.refuse(
-                    Schema.STORE_UNSYNCED_WRITES_MAX.at(name),
-                    "off, because " + raw.show(Schema.STORE_DURABILITY.at(name)) + " and not buffered or one-of-n");
+                    StoreSchema.STORE_UNSYNCED_WRITES_MAX.at(name),
+                    "off, because " + raw.show(StoreSchema.STORE_DURABILITY.at(name))
+                            + " and not buffered or one-of-n");
         }
         return objectsMax;
     }
@@ -102,10 +103,10 @@ final class StoresReader {
      * as soon as its incarnation has ended.
      */
     private Optional<Integer> clockTruncation(String name, Count n) {
-        Optional<Integer> entriesMax = raw.read(Schema.STORE_CLOCK_TRUNCATION, name);
+        Optional<Integer> entriesMax = raw.read(StoreSchema.STORE_CLOCK_TRUNCATION, name);
         if (entriesMax.isPresent() && entriesMax.get() < 2 * n.value()) {
             raw.refuse(
-                    Schema.STORE_CLOCK_TRUNCATION.at(name),
+                    StoreSchema.STORE_CLOCK_TRUNCATION.at(name),
                     "off, or at least " + 2 * n.value() + ", twice " + raw.show(n.name(), n.value()));
         }
         return entriesMax;
@@ -114,11 +115,11 @@ final class StoresReader {
     /** Returns complete defaults. An empty name stands for stores that the configuration does not name. */
     private RequestDefaults defaults(String store, Count n) {
         int majority = n.value() / 2 + 1;
-        Count r = count(store, Schema.STORE_R, Schema.R, majority);
-        Count w = count(store, Schema.STORE_W, Schema.W, majority);
-        Count pr = count(store, Schema.STORE_PR, Schema.PR, 0);
-        Count pw = count(store, Schema.STORE_PW, Schema.PW, 0);
-        Count durable = new Count(Schema.STORE_DURABLE.at(store), raw.read(Schema.STORE_DURABLE, store));
+        Count r = count(store, StoreSchema.STORE_R, Schema.R, majority);
+        Count w = count(store, StoreSchema.STORE_W, Schema.W, majority);
+        Count pr = count(store, StoreSchema.STORE_PR, Schema.PR, 0);
+        Count pw = count(store, StoreSchema.STORE_PW, Schema.PW, 0);
+        Count durable = new Count(StoreSchema.STORE_DURABLE.at(store), raw.read(StoreSchema.STORE_DURABLE, store));
         atMost(r, n);
         atMost(w, n);
         atMost(pr, r);
@@ -130,29 +131,29 @@ final class StoresReader {
                 Optional.of(pr.value()),
                 Optional.of(pw.value()),
                 Optional.of(durable.value()),
-                timeout(Schema.STORE_TIMEOUT, store).or(() -> Optional.of(raw.read(Schema.REQUEST_TIMEOUT))),
-                raw.find(Schema.STORE_FAN_OUT, store)
+                timeout(StoreSchema.STORE_TIMEOUT, store).or(() -> Optional.of(raw.read(Schema.REQUEST_TIMEOUT))),
+                raw.find(StoreSchema.STORE_FAN_OUT, store)
                         .or(() -> Optional.of(raw.read(Schema.READ_FAN_OUT)))
                         .map("all"::equals));
     }
 
     private RequestDefaults profile(String name, Count largestN) {
-        Optional<Integer> r = profileCount(Schema.PROFILE_R, name, largestN);
-        Optional<Integer> w = profileCount(Schema.PROFILE_W, name, largestN);
-        Optional<Integer> pr = profileCount(Schema.PROFILE_PR, name, largestN);
-        Optional<Integer> pw = profileCount(Schema.PROFILE_PW, name, largestN);
-        Optional<Integer> durable = profileCount(Schema.PROFILE_DURABLE, name, largestN);
-        atMost(Schema.PROFILE_PR.at(name), pr, Schema.PROFILE_R.at(name), r);
-        atMost(Schema.PROFILE_PW.at(name), pw, Schema.PROFILE_W.at(name), w);
-        atMost(Schema.PROFILE_DURABLE.at(name), durable, Schema.PROFILE_W.at(name), w);
+        Optional<Integer> r = profileCount(StoreSchema.PROFILE_R, name, largestN);
+        Optional<Integer> w = profileCount(StoreSchema.PROFILE_W, name, largestN);
+        Optional<Integer> pr = profileCount(StoreSchema.PROFILE_PR, name, largestN);
+        Optional<Integer> pw = profileCount(StoreSchema.PROFILE_PW, name, largestN);
+        Optional<Integer> durable = profileCount(StoreSchema.PROFILE_DURABLE, name, largestN);
+        atMost(StoreSchema.PROFILE_PR.at(name), pr, StoreSchema.PROFILE_R.at(name), r);
+        atMost(StoreSchema.PROFILE_PW.at(name), pw, StoreSchema.PROFILE_W.at(name), w);
+        atMost(StoreSchema.PROFILE_DURABLE.at(name), durable, StoreSchema.PROFILE_W.at(name), w);
         return new RequestDefaults(
                 r,
                 w,
                 pr,
                 pw,
                 durable,
-                timeout(Schema.PROFILE_TIMEOUT, name),
-                raw.find(Schema.PROFILE_FAN_OUT, name).map("all"::equals));
+                timeout(StoreSchema.PROFILE_TIMEOUT, name),
+                raw.find(StoreSchema.PROFILE_FAN_OUT, name).map("all"::equals));
     }
 
     /** Limits a timeout to the retention of write ids. A longer request could not be repeated safely. */
@@ -177,8 +178,8 @@ final class StoresReader {
     }
 
     private Count storeN(String store) {
-        return raw.find(Schema.STORE_N, store)
-                .map(n -> new Count(Schema.STORE_N.at(store), n))
+        return raw.find(StoreSchema.STORE_N, store)
+                .map(n -> new Count(StoreSchema.STORE_N.at(store), n))
                 .orElseGet(this::sharedN);
     }
 

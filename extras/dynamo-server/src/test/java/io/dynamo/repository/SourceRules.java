@@ -31,10 +31,11 @@ import javax.tools.ToolProvider;
 
 /** Judges one Java source by the rules that bytecode cannot show. Each message names the replacement. */
 final class SourceRules {
-    static final int FILE_LINES_MAX = 500;
+    static final int FILE_LINES_MAX = 400;
     static final int METHOD_LINES_MAX = 60;
     static final int PARAMETERS_MAX = 7;
 
+    private static final Pattern NO_CODE = Pattern.compile("^\\s*(/?\\*|//|import |package |$)");
     private static final Pattern BANNED_PACKAGE = Pattern.compile("(^|\\.)(impl|util|utils|handler|handlers)(\\.|$)");
     private static final Pattern SLEEPER = Pattern.compile(
             "Thread|java\\.lang\\.Thread|(java\\.util\\.concurrent\\.)?(TimeUnit\\.)?[A-Z]*(SECONDS|MINUTES|HOURS|DAYS)");
@@ -60,9 +61,9 @@ final class SourceRules {
      */
     static List<String> violations(String path, String source, boolean mayWait) {
         List<String> found = new ArrayList<>(TextRules.violations(path, source));
-        long lines = source.lines().count();
+        long lines = source.lines().filter(NO_CODE.asPredicate().negate()).count();
         if (lines > FILE_LINES_MAX) {
-            found.add("%s: %d lines, at most %d: split the class by what it is responsible for"
+            found.add("%s: %d lines of code, at most %d: split the file by subject"
                     .formatted(path, lines, FILE_LINES_MAX));
         }
         JavacTask task = (JavacTask) ToolProvider.getSystemJavaCompiler()

@@ -105,12 +105,13 @@ class SourceRulesTest {
     @Test
     void lengthRules_atTheLimit_pass_andOneMore_fail() {
         String head = "package p;\nclass Sample {\n";
-        assertThat(SourceRules.violations(MAIN, head + "\n".repeat(497) + "}\n"))
+        assertThat(SourceRules.violations(
+                        MAIN, head + "/**\n * A comment.\n */\n// Another.\n\nint x;\n".repeat(398) + "}\n"))
                 .isEmpty();
-        assertThat(SourceRules.violations(MAIN, head + "\n".repeat(498) + "}\n"))
+        assertThat(SourceRules.violations(MAIN, head + "int x;\n".repeat(399) + "}\n"))
                 .singleElement()
                 .asString()
-                .contains("501 lines, at most 500: split");
+                .contains("401 lines of code, at most 400: split");
         assertThat(SourceRules.violations(MAIN, head + "void m() {\n" + "\n".repeat(58) + "}}\n"))
                 .isEmpty();
         assertThat(SourceRules.violations(MAIN, head + "void m() {\n" + "\n".repeat(59) + "}}\n"))

@@ -3,26 +3,12 @@ package io.dynamo.testkit.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.testkit.check.WriteEvent.Outcome;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker on hand-made histories: it finds each violation, and accepts a similar valid history. */
-class HistoryCheckerTest {
-
-    private final History history = new History();
-
-    @BeforeEach
-    void siblingsOnThreeNodes() {
-        promise(2, 2, false);
-    }
-
-    private void promise(int r, int w, boolean lastWriteOnly) {
-        history.promise("k", new History.Rules(3, r, w, lastWriteOnly, List.of("a", "b", "c")));
-        history.promise("other", new History.Rules(3, r, w, lastWriteOnly, List.of("a", "b", "c")));
-    }
+class HistoryCheckerTest extends HistoryFixture {
 
     @Test
     void acknowledgedWrite_inTheEnd_isFine() {
@@ -340,81 +326,6 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void lastWriteWins_overwrittenValueRead_isStale() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        put(Outcome.OK, 0);
-        history.read(seen(5, 0));
-        end(List.of(1));
-        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I6 k: write #1");
-    }
-
-    @Test
-    void lastWriteWins_nothingRead_isStale() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        history.read(seen(5));
-        end(List.of(0));
-        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I6 k: write #0");
-    }
-
-    @Test
-    void lastWriteWins_concurrentValueRead_isFine() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        put(Outcome.OK);
-        history.read(seen(5, 0));
-        end(List.of(0));
-        assertThat(HistoryChecker.check(history)).isEmpty();
-    }
-
-    @Test
-    void lastWriteWins_nothingLeft_isLost() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        end(List.of());
-        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I1 k: write #0");
-    }
-
-    @Test
-    void lastWriteWins_oneOfConcurrentWrites_isFine() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        put(Outcome.OK);
-        end(List.of(0));
-        assertThat(HistoryChecker.check(history)).isEmpty();
-    }
-
-    @Test
-    void lastWriteWins_overwrittenValueWins_isFound() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        put(Outcome.OK, 0);
-        end(List.of(0));
-        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I12 k: value #0 wins");
-    }
-
-    @Test
-    void lastWriteWins_laterWriteLoses_isFoundWhereClocksAgree() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        history.begin("k", false, "c2", 10, new TreeSet<>()).answered(Outcome.OK, 12, "");
-        end(List.of(0));
-        assertThat(HistoryChecker.check(history)).isEmpty();
-        history.clocksDifferBy(5);
-        assertThat(HistoryChecker.check(history)).singleElement().asString().contains("#1 began after it");
-    }
-
-    @Test
-    void lastWriteWins_twoValues_areFound() {
-        promise(2, 2, true);
-        put(Outcome.OK);
-        put(Outcome.OK);
-        end(List.of(0, 1));
-        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I12 k: values [0, 1]");
-    }
-
-    @Test
     void unknownThenOk_isOk_andNeverBecomesUnknownAgain() {
         WriteEvent write = put(Outcome.UNKNOWN);
         write.answered(Outcome.NOT_APPLIED, 5, "");
@@ -440,43 +351,5 @@ class HistoryCheckerTest {
                     3 ms  c2 deletes #1, having seen [0]: UNKNOWN (at 1003 ms a said UNKNOWN)
               in the end: [0]
             """);
-    }
-
-    private static ReadEvent seen(long nanos, Integer... values) {
-        return seenBy(List.of("b", "c"), nanos, values);
-    }
-
-    private static ReadEvent seenBy(List<String> answered, long nanos, Integer... values) {
-        return new ReadEvent(
-                "k",
-                List.of(values),
-                new TreeSet<>(),
-                new TreeSet<>(),
-                nanos,
-                nanos + 1,
-                "c1",
-                answered,
-                new TreeSet<>());
-    }
-
-    private WriteEvent put(Outcome outcome, int... seen) {
-        return begin(false, outcome, seen);
-    }
-
-    private WriteEvent delete(Outcome outcome, int... seen) {
-        return begin(true, outcome, seen);
-    }
-
-    private WriteEvent begin(boolean isDelete, Outcome outcome, int... seen) {
-        TreeSet<Integer> all = new TreeSet<>(Arrays.stream(seen).boxed().toList());
-        WriteEvent write = history.begin("k", isDelete, "c1", 0, all);
-        write.answered(outcome, 4, "");
-        write.acknowledgedBy(List.of("a", "b"), 3);
-        return write;
-    }
-
-    private void end(List<Integer> values, int... deletes) {
-        TreeSet<Integer> all = new TreeSet<>(Arrays.stream(deletes).boxed().toList());
-        history.end(new ReadEvent("k", values, all, new TreeSet<>(), 100, 100, "the end", List.of(), new TreeSet<>()));
     }
 }

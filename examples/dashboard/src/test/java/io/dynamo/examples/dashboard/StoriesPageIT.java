@@ -1,0 +1,142 @@
+package io.dynamo.examples.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.dynamo.examples.dashboard.Screenshots.inBothSchemes;
+import static io.dynamo.examples.dashboard.Screenshots.screenshot;
+import static io.dynamo.examples.dashboard.TestBrowser.next;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.api.DynamoConfig;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the guided stories of the page in a browser, on real nodes. */
+class StoriesPageIT extends PageFixture {
+
+    /** Steps of the stories that the design has a picture of. */
+    private static final Map<String, String> PICTURES =
+            Map.of("1-2", "conflict", "2-2", "split", "3-3", "trees", "4-0", "gossip");
+
+    @ParameterizedTest
+    @CsvSource({"1280, 800, LIGHT", "1280, 800, DARK", "1680, 1050, LIGHT", "390, 844, LIGHT"})
+    void firstStory_atEverySize_losesNothing(int width, int height, ColorScheme scheme) {
+        try (BrowserContext context = browser.context(width, height, scheme, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            screenshot(page, width + "-start", scheme);
+            next(page);
+            assertThat(page.locator("#caption h2")).hasText("E, A and B keep cart_42");
+            next(page);
+            assertThat(page.locator("#health")).containsText("E is down");
+            next(page);
+            assertThat(page.locator("#caption h2")).hasText("C stands in for E");
+            assertThat(page.locator("#said h2"))
+                    .hasText(Pattern.compile("v\\d+ is stored on A and B; C keeps it for E"));
+            assertThat(page.locator(".chip.hint")).hasText(Pattern.compile("v\\d+ for E"));
+            assertThat(page.locator("#health")).hasText("E is down. 1 write waits for E");
+            assertThat(page.locator("#consequence")).containsText("A read can miss what waits for E.");
+            assertThat(page.locator("#tab-hints")).hasClass("news");
+            inBothSchemes(page, width + "-hint");
+            next(page);
+            assertThat(page.locator("#caption h2")).hasText("E has missed nothing");
+            assertThat(page.locator(".chip.hint")).hasCount(0);
+            assertThat(page.locator("#health")).hasText("All 5 nodes are up");
+            Accessibility.assertFits(page);
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "1 | v\\d+ replaces v\\d+ and v\\d+ | versions",
+                "2 | One cart, with the lamp and the pen | versions",
+                "3 | All copies are the same again | trees",
+                "4 | They have found each other again | gossip",
+            })
+    void otherStories_endWell(String story, String end, String panel) {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            page.selectOption("#tour", story);
+            int steps = page.locator("#dots li").count();
+            for (int i = 0; i < steps; i++) {
+                next(page);
+                screenshot(page, "story-" + story, Integer.toString(i));
+                String picture = PICTURES.get(story + "-" + i);
+                if (picture != null) {
+                    inBothSchemes(page, picture);
+                    page.setViewportSize(1680, 1050);
+                    inBothSchemes(page, picture + "-large");
+                    page.setViewportSize(1280, 800);
+                }
+            }
+            assertThat(page.locator("#caption h2")).hasText(Pattern.compile(end));
+            assertThat(page.locator("#tab-" + panel)).hasAttribute("aria-selected", "true");
+            if (panel.equals("trees")) {
+                assertThat(page.locator("#panel .finding"))
+                        .hasText(Pattern.compile(
+                                "Both have the same 1,1\\d\\d keys\\. .* compared \\d\\d hashes, and repaired"
+                                        + " the one key that differed\\."));
+            }
+            Accessibility.assertSuitsASmallDarkScreen(page);
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void firstStory_withoutAFallback_speaksOfNoHint() {
+        try (DashboardServer small =
+                        DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, small);
+            for (int step = 0; step < 4; step++) {
+                next(page);
+            }
+            assertThat(page.locator("#caption p"))
+                    .hasText(Pattern.compile("It has what the other owners have\\.|The others hand it over .*"));
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void firstStory_whereEveryNodeHasToStore_saysThatWritesAreRefused() {
+        try (DashboardServer small =
+                        DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            new ApiClient(small.port()).post("/api/cluster/config", "{\"w\": 3}");
+            Page page = open(context, small);
+            next(page);
+            next(page);
+            assertThat(page.locator("#caption p")).hasText("Too few nodes are left for W = 3.");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    /** Somebody else writes the key right after the story did. */
+    @Test
+    void secondStory_speaksOfItsOwnWrites() {
+        ApiClient api = new ApiClient(server.port());
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            page.selectOption("#tour", "1");
+            next(page);
+            String first = page.locator("#panel .version.live").textContent();
+            context.route("**/api/traces/*", route -> {
+                String seen = api.get("/api/data/essay").text("/context");
+                api.put("/api/data/essay", "{\"value\": 1, \"context\": \"" + seen + "\"}");
+                route.resume();
+            });
+            next(page);
+            String own = "v" + (Integer.parseInt(first.substring(1)) + 1);
+            assertThat(page.locator("#caption h2")).hasText(own + " continues from " + first);
+        }
+        assertThat(faults).isEmpty();
+    }
+}
