@@ -53,7 +53,8 @@
     <grpc.version>1.85.1</grpc.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <!-- Generated code runs on no older runtime. So this is the oldest that applications may pin, and all tests run on it. -->
+    <protobuf.version>4.33.2</protobuf.version>
     <!-- Its executables stop at an earlier version than the runtime. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -422,6 +423,7 @@
               </annotationProcessorPaths>
               <compilerArgs combine.children="append">
                 <arg>${javac.doclint}</arg>
+                <arg>-Xdoclint/package:-io.dynamo.internal</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- One line, or javac reads it as several arguments. -->

@@ -92,7 +92,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- Only the system runtime may see clocks, threads and locks; the memory engine has some. -->
+          <!-- Clocks, threads and locks come from the runtime; the memory engine has some. -->
           <execution>
             <id>forbidden-core-time-and-threads</id>
             <phase>process-classes</phase>
@@ -105,7 +105,6 @@
               </signaturesFiles>
               <excludes>
                 <exclude>io/dynamo/core/codec/proto/**</exclude>
-                <exclude>io/dynamo/core/runtime/System*.class</exclude>
                 <!-- An engine is called by many lanes at once; its locks are explained there. -->
                 <exclude>io/dynamo/core/storage/MemoryStorageEngine*.class</exclude>
                 <exclude>io/dynamo/core/storage/PrefixTables*.class</exclude>

@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
  * on the thread that adds it.
  *
  * <p>Errors: a stage fails with the exception that the blocking call would throw. If a request is refused at once, for
- * example beyond {@code limits.in-flight}, the returned stage has already failed.
+ * example beyond {@code limits.in-flight}, the returned stage has already failed. Only a null argument is
+ * thrown at the call.
  *
  * @param <V> the value type
  */
@@ -31,7 +32,17 @@ public interface AsyncStore<V> {
     CompletionStage<ReadResult<V>> get(String key, Option... options);
 
     /**
-     * Writes a key; see {@link Store#put}.
+     * Writes a key and replaces what is there; see {@link Store#put(String, Object, Option...)}.
+     *
+     * @param key the key
+     * @param value the new value
+     * @param options the options of its read and its write
+     * @return the result, with the context for a following write
+     */
+    CompletionStage<WriteResult> put(String key, V value, Option... options);
+
+    /**
+     * Writes a key; see {@link Store#put(String, Object, Context, Option...)}.
      *
      * @param key the key
      * @param value the new value
@@ -47,12 +58,21 @@ public interface AsyncStore<V> {
      * @param key the key
      * @param change computes the new value from the current one
      * @param options the options of this request
-     * @return the value that was written; empty if the key was deleted
+     * @return the function's result
      */
     CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
     /**
-     * Deletes a key; see {@link Store#delete}.
+     * Deletes what is there; see {@link Store#delete(String, Option...)}.
+     *
+     * @param key the key
+     * @param options the options of its read and its write
+     * @return the result of the write
+     */
+    CompletionStage<WriteResult> delete(String key, Option... options);
+
+    /**
+     * Deletes a key; see {@link Store#delete(String, Context, Option...)}.
      *
      * @param key the key
      * @param context the context of the read that this delete builds on

@@ -7,7 +7,8 @@ package io.dynamo.api;
  *
  * <p>An implementation of {@code Store} must meet this contract for each key: <b>a dot is used at most once</b> for a
  * value that was stored or sent, and the counters of one actor only grow. Therefore each store handle draws a random
- * actor and counts from 1 for each key. If it has forgotten the counter of a key, it draws a new actor for that key. It
+ * actor and counts from 1 for each key. It draws a new actor for a key if it has forgotten the counter, or if the
+ * value that it reads does not know the actor, as after a delete. It
  * reuses a dot only after {@link Outcome#NOT_APPLIED}. A retry of a write sends the same stamped value.
  *
  * <p>A store handle should run one update per key at a time. If a change starts from a value without the handle's
@@ -25,6 +26,14 @@ public interface CrdtValue<V extends CrdtValue<V>> {
      * @return true if {@link #stamp} must be called before the value is encoded or merged
      */
     boolean hasPendingChanges();
+
+    /**
+     * Returns whether the value has seen any change of an actor.
+     *
+     * @param actor the actor
+     * @return false if the actor's next change would leave a gap that never closes
+     */
+    boolean knows(long actor);
 
     /**
      * Applies the pending changes and gives them a dot.

@@ -1,5 +1,8 @@
 package io.dynamo.api;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a correct request fails. Wrong arguments and wrong use are reported as {@link IllegalArgumentException}
  * and {@link IllegalStateException} instead.
@@ -15,22 +18,32 @@ public abstract sealed class DynamoException extends RuntimeException
                 LimitExceededException,
                 ConfigException,
                 StorageFailedException,
-                ValueException {
+                UnavailableException,
+                ValueException,
+                WriteIdException {
 
     private static final long serialVersionUID = 1L;
 
     private final Outcome outcome;
+    private final transient @Nullable WriteId writeId;
 
-    /**
-     * Creates the exception.
-     *
-     * @param message what happened, with the values involved and what to do
-     * @param outcome whether the write may have been applied
-     * @param cause the underlying failure, if any
-     */
-    DynamoException(String message, Outcome outcome, @org.jspecify.annotations.Nullable Throwable cause) {
+    DynamoException(String message, Outcome outcome, @Nullable Throwable cause) {
+        this(message, outcome, null, cause);
+    }
+
+    DynamoException(String message, Outcome outcome, @Nullable WriteId writeId, @Nullable Throwable cause) {
         super(message, cause);
         this.outcome = outcome;
+        this.writeId = writeId;
+    }
+
+    static String advice(Outcome outcome, @Nullable WriteId writeId) {
+        if (writeId == null) {
+            return "";
+        }
+        return outcome == Outcome.NOT_APPLIED
+                ? "; nothing was written"
+                : "; the write may have been applied: retry it with its write id " + writeId;
     }
 
     /**
@@ -40,5 +53,14 @@ public abstract sealed class DynamoException extends RuntimeException
      */
     public final Outcome outcome() {
         return outcome;
+    }
+
+    /**
+     * Returns the id of the failed write. Retry with {@link Option#retryOf} to settle its outcome without writing twice.
+     *
+     * @return the id; always present if the outcome of a write is {@link Outcome#UNKNOWN}, and empty for a read
+     */
+    public final Optional<WriteId> writeId() {
+        return Optional.ofNullable(writeId);
     }
 }

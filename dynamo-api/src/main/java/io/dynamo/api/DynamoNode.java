@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread: every method may be called by any thread.
  */
-public interface DynamoNode extends AutoCloseable {
+public interface DynamoNode extends Dynamo {
 
     /**
      * Opens a node from a HOCON, JSON or properties file. Opens its storage, binds its transport, and waits up to
@@ -20,6 +20,7 @@ public interface DynamoNode extends AutoCloseable {
      * @return the node
      * @throws ConfigException if the configuration is wrong; lists every problem found
      * @throws StorageFailedException if the storage cannot be opened or is damaged
+     * @throws UnavailableException if the cluster refuses the node, or no seed answers
      */
     static DynamoNode open(Path file) {
         Objects.requireNonNull(file, "file");
@@ -68,21 +69,6 @@ public interface DynamoNode extends AutoCloseable {
     String id();
 
     /**
-     * Opens a typed store. If a store is opened more than once, pass the same codec and reconciler objects each time.
-     * Keep a method reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object.
-     *
-     * @param name a store of the configuration, or any other name for a store with default settings
-     * @param codec encodes the values
-     * @param reconciler merges concurrent values
-     * @param <V> the value type
-     * @return the store
-     * @throws IllegalStateException if the store was opened before with another codec or reconciler
-     * @throws IllegalArgumentException if the store's mode is {@code lww} and the reconciler is not
-     *     {@link Reconciler#lastWriteWins()}
-     */
-    <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
-
-    /**
      * Opens a typed store whose reconciler is named in the configuration ({@code stores.NAME.reconciler}).
      *
      * @param name a store of the configuration
@@ -92,13 +78,6 @@ public interface DynamoNode extends AutoCloseable {
      * @throws IllegalArgumentException if the configuration names no reconciler for this store
      */
     <V> Store<V> store(String name, Codec<V> codec);
-
-    /**
-     * Returns whether this node can serve requests.
-     *
-     * @return the health at this moment
-     */
-    Health health();
 
     /**
      * Returns this node's view of the members of its cluster.
@@ -123,13 +102,6 @@ public interface DynamoNode extends AutoCloseable {
      * @return ends the subscription when it is closed, and selects the keys whose records are told
      */
     EventSubscription listen(Consumer<NodeEvent> listener);
-
-    /**
-     * Changes the running cluster: a member leaves, a dead one is removed, or a store gets another N, R or W.
-     *
-     * @return the same at every call
-     */
-    ClusterAdmin admin();
 
     /**
      * Shows what this node knows and stores, for tools.

@@ -1,11 +1,15 @@
 package io.dynamo.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 
 /**
  * Changes one setting for a single request. A later option overrides an earlier one, and any option overrides a
- * {@link #profile}.
+ * {@link #profile}. An option that does not apply to an operation is refused with {@link IllegalArgumentException}.
+ *
+ * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number that a
+ * request or its profile names does not: the request fails with {@link QuorumException}, and nothing is written.
  */
 public sealed interface Option {
 
@@ -50,7 +54,8 @@ public sealed interface Option {
     }
 
     /**
-     * Sets how many of the W acknowledgements must mean "synced to disk", whatever the store's durability.
+     * Sets how many of the W acknowledgements must mean "synced to disk", whatever the store's durability. Refused
+     * by a node that keeps its data in memory.
      *
      * @param replicas the number, 0 to N
      * @return the option
@@ -61,8 +66,8 @@ public sealed interface Option {
 
     /**
      * Limits the lifetime of the value that a put or an update writes. When it expires, reads treat the key as deleted;
-     * values that it replaced do not come back. A later write of the key has its own lifetime, or none. Has no effect
-     * on a delete.
+     * values that it replaced do not come back. A later put has its own lifetime, or the store's; a later update keeps
+     * the time of expiry.
      *
      * <p>The coordinator fixes the time of expiry by its wall clock. A reading node compares it with its own wall
      * clock, so a difference between the clocks shifts the expiry.
@@ -75,8 +80,27 @@ public sealed interface Option {
     }
 
     /**
-     * Sets how long the request may take. It does not wait for nodes that are down: if too few replicas can be reached, it
-     * fails at once, with the reason for each of them.
+     * Lets the value that a put or an update writes expire at a fixed time; see {@link #expiresAfter}.
+     *
+     * @param end the time, from 1970 to the year 9999; it is cut to whole milliseconds
+     * @return the option
+     */
+    static Option expiresAt(Instant end) {
+        return new End(end);
+    }
+
+    /**
+     * Keeps the value that a put or an update writes for ever, whatever the store or the former value says.
+     *
+     * @return the option
+     */
+    static Option neverExpires() {
+        return Flag.NEVER_EXPIRES;
+    }
+
+    /**
+     * Sets how long the whole operation may take. It does not wait for nodes that are down: if too few replicas can be
+     * reached, it fails at once, with the reason for each of them. A write may take at most {@code write-id.retention}.
      *
      * @param limit a positive duration
      * @return the option
@@ -131,7 +155,7 @@ public sealed interface Option {
 
     /**
      * Retries a write that may have been applied before, through this node or another one. If it was applied, it is not
-     * applied again.
+     * applied again. An update can be retried only through the node or client that made it; see {@link Store#update}.
      *
      * @param id the id of the first attempt
      * @return the option
@@ -142,7 +166,7 @@ public sealed interface Option {
 
     /**
      * Names the first attempt of a write, so that it can be retried with {@link #retryOf}. Costs nothing, because no
-     * earlier attempt is looked up.
+     * earlier attempt is looked up. Not for {@code update}, which names its own write.
      *
      * @param id a new id, whose random bits no other write uses
      * @return the option
@@ -179,7 +203,9 @@ public sealed interface Option {
         /** Ask all N replicas at once. */
         ASK_ALL,
         /** Record a trace. */
-        TRACE
+        TRACE,
+        /** Keep the value for ever. */
+        NEVER_EXPIRES
     }
 
     /**
@@ -231,6 +257,28 @@ public sealed interface Option {
             if (lifetime.compareTo(SHORTEST) < 0 || lifetime.compareTo(LONGEST) > 0) {
                 throw new IllegalArgumentException(
                         "expiresAfter = " + lifetime + "; allowed: 1 ms to " + LONGEST.toDays() + " days");
+            }
+        }
+    }
+
+    /**
+     * Sets the time at which a value expires.
+     *
+     * @param end the time, from 1970 to the year 9999
+     */
+    record End(Instant end) implements Option {
+        private static final Instant FIRST = Instant.ofEpochMilli(1);
+        private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
+
+        /**
+         * Checks the range.
+         *
+         * @param end see the record
+         */
+        public End {
+            Objects.requireNonNull(end, "end");
+            if (end.isBefore(FIRST) || end.isAfter(LAST)) {
+                throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + FIRST + " to " + LAST);
             }
         }
     }

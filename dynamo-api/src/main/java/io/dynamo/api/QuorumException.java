@@ -1,7 +1,6 @@
 package io.dynamo.api;
 
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,6 @@ public final class QuorumException extends DynamoException {
     private final int required;
     private final int acknowledged;
     private final transient List<ReplicaAnswer> replicas;
-    private final @Nullable WriteId writeId;
 
     /**
      * Creates the exception.
@@ -42,31 +40,12 @@ public final class QuorumException extends DynamoException {
                         + advice(outcome, writeId)
                         + (replicas.isEmpty() ? "" : "; " + replicas),
                 outcome,
+                writeId,
                 null);
         this.operation = operation;
         this.required = required;
         this.acknowledged = acknowledged;
         this.replicas = List.copyOf(replicas);
-        this.writeId = writeId;
-    }
-
-    private static String advice(Outcome outcome, @Nullable WriteId writeId) {
-        if (writeId == null) {
-            return "";
-        }
-        return outcome == Outcome.NOT_APPLIED
-                ? "; nothing was written"
-                : "; the write may have been applied: retry it with its write id " + writeId;
-    }
-
-    /**
-     * Returns the id of the failed write. Retry with {@link Option#retryOf} to find out whether it was applied, without
-     * writing twice.
-     *
-     * @return the id; empty for a read
-     */
-    public Optional<WriteId> writeId() {
-        return Optional.ofNullable(writeId);
     }
 
     /**
@@ -88,7 +67,8 @@ public final class QuorumException extends DynamoException {
     }
 
     /**
-     * Returns the number of replicas that answered as required.
+     * Returns the number of answers that count. An answer that does not count says why in its
+     * {@link ReplicaAnswer#detail()}.
      *
      * @return less than {@link #required()}
      */

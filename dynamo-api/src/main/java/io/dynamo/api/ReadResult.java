@@ -1,5 +1,6 @@
 package io.dynamo.api;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,6 +34,20 @@ public interface ReadResult<V> {
      * @return the context; never {@link Context#none()}, even if nothing was found
      */
     Context context();
+
+    /**
+     * Returns when the value expires. Siblings that are merged expire with the last of them.
+     *
+     * @return the time; empty if there is no value, or it never expires
+     */
+    Optional<Instant> expiresAt();
+
+    /**
+     * Returns the nodes whose answers were merged.
+     *
+     * @return their ids, at least R
+     */
+    List<String> answered();
 
     /**
      * Returns whether this read may be older than what its session has seen. That is possible only if the versions that

@@ -14,10 +14,9 @@ public final class StorageFailedException extends DynamoException {
      * Creates the exception.
      *
      * @param message what failed, where, and what to do
-     * @param outcome whether the write may have been applied
      * @param cause the underlying failure, if any
      */
-    public StorageFailedException(String message, Outcome outcome, @Nullable Throwable cause) {
-        super(message, outcome, cause);
+    public StorageFailedException(String message, @Nullable Throwable cause) {
+        super(message, Outcome.NOT_APPLIED, cause);
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * <p>Limits: while {@code limits.in-flight} operations are running on the node, a call fails at once with
  * {@link OverloadedException}.
  *
- * <p>Errors: {@link IllegalArgumentException} for a key or value that is empty or too long, or an impossible option; a
+ * <p>Errors: {@link IllegalArgumentException} for a key or value that is empty or too long, or an option that is impossible or does not apply; a
  * subtype of {@link DynamoException} for a failed operation.
  *
  * @param <V> the value type
@@ -32,6 +32,17 @@ public interface Store<V> {
     ReadResult<V> get(String key, Option... options);
 
     /**
+     * Writes a key and replaces what is there, as a map does: reads the key's context, and writes with it. A concurrent
+     * write through another node survives as a sibling.
+     *
+     * @param key 1 byte to 1 KiB as UTF-8
+     * @param value the new value, encoded to at most the configured {@code limits.value}
+     * @param options the options of its read and its write
+     * @return the result, with the context for a following write
+     */
+    WriteResult put(String key, V value, Option... options);
+
+    /**
      * Writes a key (Dynamo §4.5): replaces the versions that the context covers, and nothing else.
      *
      * @param key 1 byte to 1 KiB as UTF-8
@@ -46,12 +57,28 @@ public interface Store<V> {
      * Reads a key, merges its siblings, applies a change and writes the result. If the write was certainly not applied,
      * the function runs again on a new read, so it must have no side effects.
      *
+     * <p>The value keeps its time of expiry unless an option sets another; merged siblings keep the latest. Nothing is
+     * written if the function changes nothing, there are no siblings, and the replicas that answered agree.
+     *
+     * <p>After {@link Outcome#UNKNOWN}, call it again with {@link Option#retryOf}. That sends the first write once more,
+     * without running the function, so the change counts once. Through another node or client, or after {@code
+     * write-id.retention}, the retry changes nothing and throws {@link WriteIdException}.
+     *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param change computes the new value from the current one; an empty value means a missing key, or deletes it
      * @param options the options of this request
-     * @return the value that was written; empty if the key was deleted
+     * @return the function's result
      */
     Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options);
+
+    /**
+     * Deletes what is there: reads the key's context, and deletes with it. A concurrent write survives.
+     *
+     * @param key 1 byte to 1 KiB as UTF-8
+     * @param options the options of its read and its write
+     * @return the result of the write
+     */
+    WriteResult delete(String key, Option... options);
 
     /**
      * Deletes the versions that the context covers. A concurrent write survives.

@@ -1,19 +1,21 @@
 package io.dynamo.api;
 
 /**
- * Thrown when a node refuses the id of a write: by the node's clock it is too old or too far in the future, or it was used
- * for another key. This attempt wrote nothing.
+ * Thrown when the id of a write cannot be used: it is too old or too far in the future, belongs to another key, or names
+ * an update that is not remembered. This attempt has changed nothing. If it was a retry, the outcome of the first attempt
+ * stays {@link Outcome#UNKNOWN}, and no further retry will settle it: read the key.
  */
-public final class WriteIdException extends IllegalArgumentException {
-
+public final class WriteIdException extends DynamoException {
     private static final long serialVersionUID = 1L;
 
     /**
      * Creates the exception.
      *
-     * @param message the id, its age, and the limit
+     * @param message why the id is refused
+     * @param outcome whether an earlier attempt may have been applied
+     * @param writeId the id
      */
-    public WriteIdException(String message) {
-        super(message);
+    public WriteIdException(String message, Outcome outcome, WriteId writeId) {
+        super(message, outcome, writeId, null);
     }
 }

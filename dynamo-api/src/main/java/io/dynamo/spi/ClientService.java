@@ -1,41 +1,27 @@
 package io.dynamo.spi;
 
-import io.dynamo.api.AsyncStore;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Health;
-import io.dynamo.api.Option;
 import io.dynamo.api.WriteId;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Serves clients outside the node's process; a transport makes it available on the network. Values are bytes: each
  * client has its own codec and reconciler.
  *
- * <p>Thread: any; no method blocks. Errors are those of {@link AsyncStore}.
+ * <p>Thread: any; no method blocks.
  */
 public interface ClientService {
 
     /**
-     * Opens a store with values as bytes, alongside the application's typed views of it.
-     * {@link io.dynamo.api.ReadResult#siblings()} returns the concurrent values.
-     * {@link io.dynamo.api.ReadResult#value()} returns the one with the highest timestamp, as the same array.
+     * Opens a store. Its requests count towards the limits of the node, and complete on threads that may answer a client.
      *
      * @param name a store of the configuration, or any other name for a store with default settings
      * @return the store
      * @throws IllegalArgumentException if the name is not valid
      */
-    AsyncStore<byte[]> store(String name);
-
-    /**
-     * Returns one page of the keys of a store, over the whole cluster.
-     *
-     * @param store the store's name
-     * @param page the start of the page: empty for the first, then {@link Page#next()} of the previous one
-     * @param options the options of this request
-     * @return the page; fails if a part of the cluster is unreachable
-     */
-    CompletionStage<Page> keys(String store, byte[] page, Option... options);
+    ByteStore store(String name);
 
     /**
      * Creates an id for a write of a client that sent none.
@@ -88,15 +74,6 @@ public interface ClientService {
     Health health();
 
     /**
-     * One page of a store's keys.
-     *
-     * @param keys the keys that have a value
-     * @param next the start of the next page; empty after the last page
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Page(List<String> keys, byte[] next) {}
-
-    /**
      * The place of a key on the ring (Dynamo §4.2).
      *
      * @param position the upper 64 bits of the key's hash, unsigned
@@ -109,6 +86,7 @@ public interface ClientService {
      *
      * @param digest identifies the placement: equal placements have equal digests
      * @param nowMillis the node's wall clock, in milliseconds since 1970
+     * @param writeIdRetention how long the node remembers write ids
      * @param members all members
      * @param preferenceLists the preference list of each partition, as indexes into {@code members} (Dynamo §4.3)
      * @param stores the stores that the configuration names
@@ -117,6 +95,7 @@ public interface ClientService {
     record RingView(
             long digest,
             long nowMillis,
+            Duration writeIdRetention,
             List<Member> members,
             List<List<Integer>> preferenceLists,
             List<StoreView> stores,

@@ -1,42 +1,32 @@
 package io.dynamo.client;
 
-import io.dynamo.api.OverloadedException;
-import io.dynamo.api.WriteId;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
+import io.dynamo.internal.CallerTimeout;
+import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.CallbackThreads;
-import io.dynamo.spi.StackReserve;
-import io.dynamo.spi.WriteWindow;
-import java.security.SecureRandom;
+import io.dynamo.spi.NodeRuntime;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /** Owns everything that exists while a client is connected: channels, ring and threads. */
 final class Connection {
 
     private static final int RETRY_MILLIS = 500;
-    private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private final ClientSettings settings;
     private final ScheduledExecutorService timer;
-    private final CallbackThreads callbacks = new CallbackThreads("dynamo-client-callback");
-    private final StackReserve stack = new StackReserve();
-    private final WriteWindow writes = new WriteWindow(System::nanoTime, callbacks);
+    private final SystemRuntime runtime = new SystemRuntime("client");
     private final Channels channels;
     private final RingCache ring;
-    private final SecureRandom random = new SecureRandom();
-    private final AtomicInteger inFlight = new AtomicInteger();
     private volatile boolean closed;
 
     private Connection(ClientSettings settings) {
@@ -79,30 +69,16 @@ final class Connection {
         return timer;
     }
 
-    Executor callbacks() {
-        return callbacks;
-    }
-
-    /** Returns a random actor for the changes of a store handle. No other handle draws the same one. */
-    long newActor() {
-        return random.nextLong();
+    NodeRuntime runtime() {
+        return runtime;
     }
 
     Duration timeout() {
         return settings.timeout();
     }
 
-    WriteId newWriteId() {
-        return new WriteId(ring.nowMillis(), random.nextLong());
-    }
-
     RingCache ring() {
         return ring;
-    }
-
-    /** Throws if the calling thread has too little stack left: an error while it sends could block its channel. */
-    void checkStack() {
-        stack.check();
     }
 
     /** Sends a request to the nodes of a key's preference list, one after another. */
@@ -116,72 +92,36 @@ final class Connection {
         return ask(operation, ring.anyNodes(), false, ringOf);
     }
 
-    /** Begins an update, unless too many others are in flight. */
-    <T> CompletableFuture<T> update(String name, Supplier<CompletableFuture<T>> update) {
-        return writes.update(
-                update, () -> new OverloadedException("update " + name + ": " + WriteWindow.REFUSAL, RETRY_AFTER));
-    }
-
     private <Q, A> CompletableFuture<A> ask(
             FailoverCall.Operation<Q, A> operation, List<Address> nodes, boolean repeated, ToLongFunction<A> ringOf) {
-        checkStack();
         if (closed) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the client is closed"));
-        }
-        if (!callbacks.mayBegin()) {
             return CompletableFuture.failedFuture(
-                    new OverloadedException(operation.name() + ": " + CallbackThreads.REFUSAL, RETRY_AFTER));
-        }
-        boolean isNewWrite = operation.id() != null && !repeated;
-        return isNewWrite
-                ? writes.send(
-                        operation.timeout().toNanos(),
-                        leftNanos -> send(operation.within(leftNanos), nodes, false, ringOf),
-                        () -> new OverloadedException(operation.name() + ": " + WriteWindow.REFUSAL, RETRY_AFTER))
-                : send(operation, nodes, repeated, ringOf);
-    }
-
-    private <Q, A> CompletableFuture<A> send(
-            FailoverCall.Operation<Q, A> operation, List<Address> nodes, boolean repeated, ToLongFunction<A> ringOf) {
-        if (inFlight.incrementAndGet() > settings.inFlightMax()) {
-            inFlight.decrementAndGet();
-            return CompletableFuture.failedFuture(new OverloadedException(
-                    operation.name() + ": refused, because " + settings.inFlightMax()
-                            + " operations are running already (client.in-flight): retry later",
-                    RETRY_AFTER));
+                    new UnavailableException(operation.name() + ": the client is closed"));
         }
         return new FailoverCall<>(operation, channels, timer, nodes, repeated)
                 .start()
-                .handle((answered, failure) -> {
-                    inFlight.decrementAndGet();
-                    if (failure != null) {
-                        if (isIdRefused(RemoteAsyncStore.unwrap(failure))) {
-                            ring.askTime();
-                        }
-                        throw failure instanceof CompletionException wrapped
-                                ? wrapped
-                                : new CompletionException(failure);
+                .whenComplete((answered, failure) -> {
+                    if (failure instanceof WriteIdException) {
+                        ring.askTime();
                     }
+                })
+                .thenApply(answered -> {
                     ring.heard(ringOf.applyAsLong(answered.answer()), answered.by());
                     return answered.answer();
                 });
     }
 
-    /** If other nodes were silent before, the refusal is only the last reason of an unknown outcome. */
-    private static boolean isIdRefused(Throwable failure) {
-        return failure instanceof WriteIdException
-                || Stream.of(failure.getSuppressed()).anyMatch(WriteIdException.class::isInstance);
-    }
-
-    /** Returns a future that completes after a delay. If the client is closed first, the future never completes. */
-    CompletableFuture<Void> after(Duration time) {
-        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+    /** Sends a request that changes nothing to any node, and waits for its answer. */
+    <Q, A> A call(String name, MethodDescriptor<Q, A> method, Q request) {
+        FailoverCall.Operation<Q, A> operation =
+                new FailoverCall.Operation<>(name, method, again -> request, null, timeout(), true);
         try {
-            var unused = timer.schedule(() -> elapsed.complete(null), time.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            elapsed.complete(null);
+            return runtime.await(
+                    askAny(operation, answer -> ring.digest()),
+                    CallerTimeout.beyond(timeout().toNanos()));
+        } catch (InterruptedException | TimeoutException e) {
+            throw new UnavailableException(name + ": the wait ended without an answer", Outcome.NOT_APPLIED, null, e);
         }
-        return elapsed;
     }
 
     /**
@@ -191,6 +131,6 @@ final class Connection {
         closed = true;
         channels.close();
         timer.shutdownNow();
-        callbacks.close();
+        runtime.close();
     }
 }

@@ -3,15 +3,21 @@ package io.dynamo.client;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.ConfigException;
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.QuorumException;
+import io.dynamo.api.Health;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.HealthRequest;
+import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.Stores;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 
 /**
  * Connects an application without a node of its own to a cluster, over gRPC. It offers the same stores as an embedded
@@ -20,20 +26,22 @@ import java.util.regex.Pattern;
  * <p>If a node fails, or does not answer within a quarter of the timeout, the client asks the next one. A write is not
  * applied twice by this, as long as the coordinators that have it are reachable.
  *
- * <p>Thread: every method may be called by any thread. Values are encoded on the caller's thread. They are decoded on
- * the client's callback threads, which also run update functions and callbacks. A reconciler runs on the thread that
- * calls {@link io.dynamo.api.ReadResult#value()}. All threads of the client are daemons.
+ * <p>Thread: every method may be called by any thread. The application's code runs on its own thread in blocking calls, and on
+ * the client's callback threads in asynchronous ones. All threads of the client are daemons.
  */
-public final class DynamoClient implements AutoCloseable {
-
-    private static final Pattern STORE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+public final class DynamoClient implements Dynamo {
 
     private final Connection connection;
     private final ClusterAdmin admin;
-    private final ConcurrentHashMap<String, RemoteStore<?>> stores = new ConcurrentHashMap<>();
+    private final Stores stores;
 
-    private DynamoClient(Connection connection) {
-        this.connection = connection;
+    private DynamoClient(ClientSettings settings) {
+        this.connection = Connection.open(settings);
+        this.stores = new Stores(
+                connection.runtime(),
+                new OperationLimit(settings.inFlightMax(), "client.in-flight", () -> {}),
+                connection.ring()::nowMillis,
+                name -> new RemoteByteStore(connection, name));
         this.admin = new RemoteAdmin(connection);
     }
 
@@ -42,7 +50,7 @@ public final class DynamoClient implements AutoCloseable {
      *
      * @param seeds one or more nodes, each as {@code host:port}
      * @return a connected client
-     * @throws QuorumException if no seed answers
+     * @throws io.dynamo.api.UnavailableException if no seed answers
      */
     public static DynamoClient connect(String... seeds) {
         Objects.requireNonNull(seeds, "seeds");
@@ -55,13 +63,13 @@ public final class DynamoClient implements AutoCloseable {
      * @param config the settings under {@code client}; see {@code docs/client.md}
      * @return a connected client
      * @throws ConfigException if any setting is wrong; lists every problem found
-     * @throws QuorumException if no seed answers
+     * @throws io.dynamo.api.UnavailableException if no seed answers
      * @throws IllegalStateException if the seed does not belong to the cluster {@code client.cluster}, or a certificate
      *     cannot be read
      */
     public static DynamoClient connect(DynamoConfig config) {
         Objects.requireNonNull(config, "config");
-        return new DynamoClient(Connection.open(ClientSettings.read(config)));
+        return new DynamoClient(ClientSettings.read(config));
     }
 
     /**
@@ -75,45 +83,30 @@ public final class DynamoClient implements AutoCloseable {
         return connect(DynamoConfig.load(file));
     }
 
-    /**
-     * Opens a typed store. If a store is opened more than once, pass the same codec and reconciler objects each time.
-     *
-     * @param name a store of the cluster's configuration, or any other name for a store with default settings
-     * @param codec encodes the values
-     * @param reconciler merges concurrent values
-     * @param <V> the value type
-     * @return the store; its calls take at most {@code client.timeout}, unless {@code Option.timeout} is given
-     * @throws IllegalStateException if the store was opened before with another codec or reconciler
-     * @throws IllegalArgumentException if the name is not valid, or if the store's mode is {@code lww} and the
-     *     reconciler is not {@link Reconciler#lastWriteWins()}
-     */
-    @SuppressWarnings("unchecked") // the same codec object has the same type
+    /** {@inheritDoc} Its calls take at most {@code client.timeout}, unless {@code Option.timeout} is given. */
+    @Override
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
-        Objects.requireNonNull(name, "name");
-        Objects.requireNonNull(codec, "codec");
-        Objects.requireNonNull(reconciler, "reconciler");
-        if (!STORE_NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "store '" + name + "'; a name has 1 to 64 letters, digits, dashes or underscores");
-        }
-        if (connection.ring().isLastWriteWins(name) && reconciler != Reconciler.<V>lastWriteWins()) {
-            throw new IllegalArgumentException(
-                    "stores." + name + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()");
-        }
-        StoreDefinition<V> definition = new StoreDefinition<>(name, codec, reconciler);
-        RemoteStore<?> store = stores.computeIfAbsent(name, ignored -> new RemoteStore<>(connection, definition));
-        if (store.definition().codec() != codec || store.definition().reconciler() != reconciler) {
-            throw new IllegalStateException("store " + name
-                    + " is open with another codec or reconciler; keep them in constants and pass the same objects");
-        }
-        return (Store<V>) store;
+        return stores.open(name, codec, reconciler);
     }
 
-    /**
-     * Changes the members of the cluster: a member leaves, or a dead one is removed.
-     *
-     * @return the same at every call
-     */
+    @Override
+    public Health health() {
+        try {
+            HealthResponse node =
+                    connection.call("health", AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance());
+            return new Health(
+                    node.getNode(),
+                    node.getLive(),
+                    node.getServing(),
+                    node.getReady(),
+                    node.getMissingList(),
+                    node.getProblem());
+        } catch (UnavailableException e) {
+            return new Health("", false, false, false, List.of(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
     public ClusterAdmin admin() {
         return admin;
     }
@@ -124,7 +117,7 @@ public final class DynamoClient implements AutoCloseable {
 
     /**
      * Closes the connections. Running operations fail; a write that may have reached a node has an unknown outcome.
-     * Later calls fail with {@link IllegalStateException}. Idempotent.
+     * Later calls fail with {@link UnavailableException}. Idempotent.
      */
     @Override
     public void close() {

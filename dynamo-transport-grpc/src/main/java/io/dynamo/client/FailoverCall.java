@@ -1,12 +1,14 @@
 package io.dynamo.client;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.internal.Failures;
 import io.dynamo.spi.Address;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -58,13 +60,7 @@ final class FailoverCall<Q, A> {
             Function<Boolean, Q> request,
             @Nullable WriteId id,
             Duration timeout,
-            boolean isHedged) {
-
-        /** Returns the same request with the time that is left. */
-        Operation<Q, A> within(long leftNanos) {
-            return new Operation<>(name, method, request, id, Duration.ofNanos(leftNanos), isHedged);
-        }
-    }
+            boolean isHedged) {}
 
     private final Operation<Q, A> operation;
     private final Channels channels;
@@ -211,21 +207,15 @@ final class FailoverCall<Q, A> {
     }
 
     private synchronized RuntimeException conclusion() {
-        RuntimeException last = lastFailure;
-        if (operation.id() != null && mayHaveArrived) {
-            if (last instanceof QuorumException quorum && quorum.outcome() == Outcome.UNKNOWN) {
-                return quorum;
-            }
-            QuorumException unknown =
-                    new QuorumException(operation.name(), Outcome.UNKNOWN, 1, 0, answers, operation.id());
-            if (last != null) {
-                unknown.addSuppressed(last);
-            }
-            return unknown;
+        RuntimeException last = lastFailure != null
+                ? lastFailure
+                : new UnavailableException(operation.name() + ": no node has answered: " + answers);
+        if (operation.id() == null || !mayHaveArrived) {
+            return last;
         }
-        return last != null
-                ? last
-                : new QuorumException(operation.name(), Outcome.NOT_APPLIED, 1, 0, answers, operation.id());
+        return last instanceof DynamoException known
+                ? Failures.asUnknown(operation.id(), known)
+                : new UnavailableException(operation.name() + ": " + answers, Outcome.UNKNOWN, operation.id(), last);
     }
 
     private ReplicaAnswer answer(Address node, Throwable thrown) {
@@ -287,10 +277,9 @@ final class FailoverCall<Q, A> {
                 failed(this, thrown);
             } catch (RuntimeException e) {
                 // Even after a bug in this class the caller must get an answer.
-                QuorumException unknown =
-                        new QuorumException(operation.name(), Outcome.UNKNOWN, 1, 0, List.of(), operation.id());
-                unknown.addSuppressed(e);
-                result.completeExceptionally(unknown);
+                Outcome outcome = operation.id() == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
+                result.completeExceptionally(
+                        new UnavailableException(operation.name() + ": " + e, outcome, operation.id(), e));
             }
         }
 

@@ -2,15 +2,13 @@ package io.dynamo.client;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
-import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
-import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembersRequest;
+import io.dynamo.internal.Failures;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -32,19 +30,8 @@ final class RemoteAdmin implements ClusterAdmin {
 
     @Override
     public Membership members() {
-        FailoverCall.Operation<MembersRequest, io.dynamo.client.proto.Membership> operation =
-                new FailoverCall.Operation<>(
-                        "members",
-                        AdminGrpc.getMembersMethod(),
-                        again -> MembersRequest.getDefaultInstance(),
-                        null,
-                        connection.timeout(),
-                        true);
-        return MembershipMapper.membership(RemoteStore.await(
-                "members",
-                connection.askAny(operation, io.dynamo.client.proto.Membership::getRing),
-                Outcome.NOT_APPLIED,
-                null));
+        return MembershipMapper.membership(
+                connection.call("members", AdminGrpc.getMembersMethod(), MembersRequest.getDefaultInstance()));
     }
 
     @Override
@@ -65,23 +52,20 @@ final class RemoteAdmin implements ClusterAdmin {
                     if (failure == null) {
                         return done;
                     }
-                    throw new CompletionException(asEmbedded(RemoteAsyncStore.unwrap(failure)));
+                    throw new CompletionException(asEmbedded(Failures.unwrap(failure)));
                 },
-                connection.callbacks());
+                connection.runtime().callbacks());
     }
 
-    /** Returns the failure that an embedded node reports for a change whose end it does not know. */
+    /** Returns the failure that an embedded node reports. Only a node's own answer has a cause. */
     private static Throwable asEmbedded(Throwable failure) {
-        if (failure instanceof QuorumException silence) {
-            List<String> answers = silence.replicas().stream()
-                    .map(answer -> answer.node() + ": " + answer.detail())
-                    .toList();
-            return new IllegalStateException(
-                    "no node has confirmed the end; the change may go on: see members(); " + answers, failure);
+        if (!(failure instanceof UnavailableException)) {
+            return failure;
         }
-        return failure instanceof StorageFailedException
-                ? new IllegalStateException(failure.getMessage(), failure.getCause())
-                : failure;
+        String doubt = failure.getCause() == null
+                ? "no node has confirmed the end; the change may go on: see members(); "
+                : "";
+        return new IllegalStateException(doubt + failure.getMessage(), failure);
     }
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {

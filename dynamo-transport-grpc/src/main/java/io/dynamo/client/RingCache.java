@@ -1,8 +1,7 @@
 package io.dynamo.client;
 
-import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
@@ -61,7 +60,7 @@ final class RingCache {
      * Fetches the ring from the first seed that answers. The first call of a process is slow, as it loads and compiles
      * its code. So seeds that are silent are asked again within {@code client.connect-timeout}.
      *
-     * @throws QuorumException if none answers; its replicas contain the reasons of the last attempts
+     * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster
      */
     void first() {
@@ -89,7 +88,7 @@ final class RingCache {
             if (!isSlow
                     || System.nanoTime() - startNanos
                             >= settings.connectTimeout().toNanos()) {
-                throw new QuorumException("connect to a seed", Outcome.NOT_APPLIED, 1, 0, tries, null);
+                throw new UnavailableException("no seed has answered: " + tries);
             }
         }
     }
@@ -241,6 +240,14 @@ final class RingCache {
             }
         }
         return known.getStoreDefaults().getLastWriteWins();
+    }
+
+    Duration writeIdRetention() {
+        return Duration.ofMillis(stores.getWriteIdRetentionMillis());
+    }
+
+    long digest() {
+        return known().digest();
     }
 
     ClusterClock clock() {

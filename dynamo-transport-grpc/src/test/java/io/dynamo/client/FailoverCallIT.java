@@ -13,9 +13,9 @@ import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.Failure;
@@ -31,7 +31,7 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteId;
 import io.dynamo.client.proto.WriteResponse;
-import io.dynamo.spi.WriteWindow;
+import io.dynamo.internal.WriteWindow;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -145,9 +145,9 @@ class FailoverCallIT {
         for (CompletableFuture<?> one : underWay) {
             assertThatThrownBy(() -> one.get(20, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
         }
-        assertThatThrownBy(() -> store().get("k")).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> store().put("k", "v", Context.none())).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> store().update("k", old -> old)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> store().get("k")).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> store().put("k", "v", Context.none())).isInstanceOf(UnavailableException.class);
+        assertThatThrownBy(() -> store().update("k", old -> old)).isInstanceOf(UnavailableException.class);
         client.close();
     }
 
@@ -236,7 +236,7 @@ class FailoverCallIT {
         nodes.get(0).answer(Answer.UNKNOWN);
         nodes.get(1).answer(Answer.LIMIT);
         assertThatThrownBy(() -> store().put("k", "v", Context.none()))
-                .isInstanceOfSatisfying(QuorumException.class, e -> {
+                .isInstanceOfSatisfying(UnavailableException.class, e -> {
                     assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
                     assertThat(e.writeId().map(ApiMapper::writeId))
                             .contains(nodes.get(0).puts().get(0).getName().getId());
@@ -247,17 +247,17 @@ class FailoverCallIT {
     void everyNodeSilent_endsInTime_unknownForAWrite_notAppliedForARead() {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
         assertThatThrownBy(() -> store().put("k", "v", Context.none(), SOON))
-                .isInstanceOfSatisfying(QuorumException.class, e -> {
+                .isInstanceOfSatisfying(UnavailableException.class, e -> {
                     assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
-                    assertThat(e.replicas()).hasSize(3);
+                    nodes.forEach(node -> assertThat(e).hasMessageContaining(":" + node.port() + "=NO_ANSWER"));
                 });
         assertThatThrownBy(() -> store().get("k", SOON))
                 .isInstanceOfSatisfying(
-                        QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+                        UnavailableException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         nodes.forEach(ScriptedNode::close);
         assertThatThrownBy(() -> store().put("k", "v", Context.none(), Option.timeout(Duration.ofMillis(300))))
                 .isInstanceOfSatisfying(
-                        QuorumException.class, e -> assertThat(e.replicas()).isNotEmpty());
+                        UnavailableException.class, e -> assertThat(e).hasMessageContaining("no node has answered"));
     }
 
     @Test
@@ -359,8 +359,10 @@ class FailoverCallIT {
         }
 
         void ring(List<ScriptedNode> members) {
-            RingResponse.Builder response =
-                    RingResponse.newBuilder().setDigest(members.size()).setNowMillis(System.currentTimeMillis());
+            RingResponse.Builder response = RingResponse.newBuilder()
+                    .setWriteIdRetentionMillis(60_000)
+                    .setDigest(members.size())
+                    .setNowMillis(System.currentTimeMillis());
             PreferenceList.Builder list = PreferenceList.newBuilder();
             for (ScriptedNode node : members) {
                 list.addMember(response.getMembersCount());

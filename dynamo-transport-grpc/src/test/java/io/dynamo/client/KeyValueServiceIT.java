@@ -186,7 +186,7 @@ class KeyValueServiceIT {
     void badInput_isRefusedWithFieldValueAndWhatIsAllowed() {
         PutRequest.Builder put = put("k", "v", BLIND);
         refused(() -> a.put(put("k", "v", Seen.getDefaultInstance()).build()), "seen is not set");
-        refused(() -> a.put(put("", "v", BLIND).build()), "a key of 0 bytes");
+        refused(() -> a.put(put("", "v", BLIND).build()), "a key of store s is empty");
         refused(() -> a.put(put("k", "v", BLIND).setStore("no store").build()), "store 'no store'");
         refused(() -> a.put(put.setOptions(WriteOptions.newBuilder().setW(4)).build()), "w = 4", "allowed: 1 to n = 3");
         refused(
@@ -352,7 +352,7 @@ class KeyValueServiceIT {
             WriteName name = WriteName.newBuilder()
                     .setId(WriteId.newBuilder().setEpochMillis(millis).setRandom(5))
                     .build();
-            refused(() -> a.put(put("k", "v", BLIND).setName(name).build()), "of a new write", "write-id.retention");
+            refused(() -> a.put(put("k", "v", BLIND).setName(name).build()), "ms old", "write-id.retention");
         }
     }
 

@@ -154,6 +154,11 @@ public final class AddWinsCart implements CrdtValue<AddWinsCart> {
     }
 
     @Override
+    public boolean knows(long actor) {
+        return seen.byActor().containsKey(actor);
+    }
+
+    @Override
     public AddWinsCart stamp(long actor, long counter) {
         if (counter < 1) {
             throw new IllegalArgumentException("counter = " + counter + "; must be at least 1");

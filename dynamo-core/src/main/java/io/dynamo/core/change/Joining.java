@@ -1,7 +1,6 @@
 package io.dynamo.core.change;
 
-import io.dynamo.api.Outcome;
-import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
@@ -63,7 +62,7 @@ public final class Joining implements Transport.Receiver {
     /**
      * Starts to ask.
      *
-     * @return the state in which this node is a member; fails with a {@link StorageFailedException} if it is refused
+     * @return the state in which this node is a member; fails with a {@link UnavailableException} if it is refused
      */
     public CompletableFuture<ClusterState> start() {
         ask(0);
@@ -99,8 +98,7 @@ public final class Joining implements Transport.Receiver {
     }
 
     private void refused(String why) {
-        joined.completeExceptionally(new StorageFailedException(
-                "node " + settings.nodeId() + " was refused: " + why, Outcome.NOT_APPLIED, null));
+        joined.completeExceptionally(new UnavailableException("node " + settings.nodeId() + " was refused: " + why));
     }
 
     private static @Nullable ClusterStateMessage open(Frame frame) {

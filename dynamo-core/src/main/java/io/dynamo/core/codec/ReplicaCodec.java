@@ -14,6 +14,7 @@ import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -23,6 +24,8 @@ import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -162,7 +165,7 @@ final class ReplicaCodec {
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {
-        CoordinatePutRequest.Write write = put.write();
+        WriteCommand write = put.write();
         Wire.CoordinatePutRequest.Builder out = Wire.CoordinatePutRequest.newBuilder()
                 .setStore(put.store())
                 .setKey(wrap(put.key()))
@@ -171,30 +174,31 @@ final class ReplicaCodec {
                 .setSeenTimestamp(write.seenTimestamp())
                 .setIdMillis(write.id().epochMillis())
                 .setIdRandom(write.id().random())
-                .setReadFirst(put.earlier() == CoordinatePutRequest.EarlierAttempt.ELSEWHERE)
-                .setFirst(put.earlier() == CoordinatePutRequest.EarlierAttempt.NONE)
+                .setReadFirst(write.attempt() == Attempt.RETRY_ELSEWHERE)
+                .setFirst(!write.isRetry())
                 .setW(put.quorum().w())
                 .setPw(put.quorum().pw())
                 .setDurable(put.quorum().durable())
-                .setExpiresAfterMillis(write.expiresAfterMillis());
+                .setExpiresAfterMillis(write.expiry().afterMillis())
+                .setExpiresAtMillis(write.expiry().atMillis());
         byte[] value = write.value();
         return value == null ? out.setTombstone(true) : out.setValue(wrap(value));
     }
 
     private static CoordinatePutRequest decode(Wire.CoordinatePutRequest in) {
-        CoordinatePutRequest.Write write = new CoordinatePutRequest.Write(
+        WriteCommand write = new WriteCommand(
                 new WriteId(in.getIdMillis(), in.getIdRandom()),
                 context(in.getSeen()),
                 in.getBlind(),
                 in.getSeenTimestamp(),
                 in.getTombstone() ? null : in.getValue().toByteArray(),
-                in.getExpiresAfterMillis());
+                new Expiry(in.getExpiresAfterMillis(), in.getExpiresAtMillis()),
+                in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY);
         return new CoordinatePutRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),
                 write,
-                new CoordinatePutRequest.Quorum(in.getW(), in.getPw(), in.getDurable()),
-                earlier(in));
+                new CoordinatePutRequest.Quorum(in.getW(), in.getPw(), in.getDurable()));
     }
 
     private static Wire.Answer encode(ReplicaAnswer answer) {
@@ -223,15 +227,6 @@ final class ReplicaCodec {
 
     private static ListKeysResponse.Entry decode(Wire.KeyEntry in) {
         return new ListKeysResponse.Entry(in.getKey().toByteArray(), set(in.getSet()));
-    }
-
-    private static CoordinatePutRequest.EarlierAttempt earlier(Wire.CoordinatePutRequest in) {
-        if (in.getReadFirst()) {
-            return CoordinatePutRequest.EarlierAttempt.ELSEWHERE;
-        }
-        return in.getFirst()
-                ? CoordinatePutRequest.EarlierAttempt.NONE
-                : CoordinatePutRequest.EarlierAttempt.AT_RECEIVER;
     }
 
     private static List<String> targets(List<String> hintFor) {

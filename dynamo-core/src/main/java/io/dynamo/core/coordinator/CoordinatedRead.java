@@ -9,7 +9,9 @@ import java.util.List;
  *
  * @param set the merged versions of all answers
  * @param answered the nodes whose answers were merged
+ * @param isConverged whether they all had the same versions
  * @param trace the steps of the read; empty unless asked for
  * @param sessionExpired whether the result may miss writes that the session has seen, because its token is too old
  */
-public record CoordinatedRead(VersionSet set, List<String> answered, Trace trace, boolean sessionExpired) {}
+public record CoordinatedRead(
+        VersionSet set, List<String> answered, boolean isConverged, Trace trace, boolean sessionExpired) {}

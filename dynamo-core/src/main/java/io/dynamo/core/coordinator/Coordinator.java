@@ -4,9 +4,9 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
-import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.PendingHandoffs;
@@ -24,6 +24,9 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.internal.OperationLimit;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.Arrays;
@@ -95,7 +98,7 @@ public final class Coordinator {
             WriteCommand command,
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
-        CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(key, command, result);
+        CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(command, result);
         if (refuses(reported)) {
             return;
         }
@@ -109,7 +112,8 @@ public final class Coordinator {
         if (others.length == 0) {
             coordinate(store, key, command, plan, reported);
         } else {
-            WriteCommand sent = isOwner ? command.elsewhere() : command;
+            // This node may have minted an earlier attempt.
+            WriteCommand sent = isOwner && command.isRetry() ? command.as(Attempt.RETRY_ELSEWHERE) : command;
             new ForwardRequest(this, store, key, sent, plan, reported, others).start();
         }
     }
@@ -134,7 +138,8 @@ public final class Coordinator {
         if (Arrays.stream(routing().preferenceList(key.partition())).noneMatch(Peer::isSelf)) {
             return false;
         }
-        CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(key, command, result);
+        CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(command, result);
+
         if (!limit.enter()) {
             reported.completeExceptionally(
                     new OverloadedException("put " + key + ": " + limit.refusal(), OperationLimit.RETRY_AFTER));
@@ -156,7 +161,8 @@ public final class Coordinator {
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
-    public void keys(StorePolicy store, int partition, byte[] after, ReadPlan plan, CompletableFuture<KeyPage> result) {
+    public void keys(
+            StorePolicy store, int partition, byte[] after, ReadPlan plan, CompletableFuture<PartitionKeys> result) {
         if (!refuses(result)) {
             PageRequest page = new PageRequest(this, store, partition, after, plan, result);
             page.start(plan.askAll() ? page.targetCount() : plan.r());
@@ -214,7 +220,7 @@ public final class Coordinator {
         attempt(key, result, () -> {
             refuseOldWriteId(command);
             Replica.Remembered earlier =
-                    command.attempt() == WriteCommand.Attempt.ANONYMOUS ? null : replica.remembered(key, command.id());
+                    command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key, command.id());
             if (earlier != null && earlier.isHeld()) {
                 new WriteRequest(this, store, key, command, plan, result).repeat(earlier.dot(), VersionSet.EMPTY);
             } else if (mustReadFirst(key, command, earlier)) {
@@ -246,9 +252,8 @@ public final class Coordinator {
         try {
             step.run();
         } catch (StorageException e) {
-            result.completeExceptionally(
-                    new StorageFailedException("put " + key + ": " + e.getMessage(), Outcome.NOT_APPLIED, e));
-        } catch (DynamoException | IllegalArgumentException | HintsFullException e) {
+            result.completeExceptionally(new StorageFailedException("put " + key + ": " + e.getMessage(), e));
+        } catch (DynamoException | HintsFullException e) {
             result.completeExceptionally(e);
         }
     }
@@ -269,7 +274,8 @@ public final class Coordinator {
         ReadRequest.beforeMint(this, store, key, command.id(), plan.timeoutNanos() / 2, read);
         var unused = read.whenComplete((found, failure) -> {
             if (isClosed) {
-                result.completeExceptionally(closed(key));
+                result.completeExceptionally(new UnavailableException(
+                        "put " + key + ": the node was closed", Outcome.UNKNOWN, command.id(), null));
                 return;
             }
             long leftNanos = plan.timeoutNanos() - (services.runtime().nanoTime() - startNanos);
@@ -279,9 +285,9 @@ public final class Coordinator {
                 if (found != null) {
                     replica.merge(key, known, store.policy(), ignored -> {});
                 }
-                coordinate(store, key, command.checked(), rest, result);
+                coordinate(store, key, command.as(Attempt.RETRY_CHECKED), rest, result);
             } else {
-                repeatOrMint(store, key, command.checked(), rest, result, known);
+                repeatOrMint(store, key, command.as(Attempt.RETRY_CHECKED), rest, result, known);
             }
         });
     }
@@ -339,20 +345,19 @@ public final class Coordinator {
     private void refuseOldWriteId(WriteCommand command) {
         long age = services.runtime().wallMillis() - command.id().epochMillis();
         if (command.isRetry() && age > settings.idTtl().toMillis()) {
-            throw new WriteIdException("write id " + command.id() + " is " + age
-                    + " ms old; write-id.retention is " + settings.idTtl().toMillis()
-                    + " ms, so it is no longer known whether it was applied");
+            throw new WriteIdException(
+                    "write id " + command.id() + " is " + age
+                            + " ms old; write-id.retention is "
+                            + settings.idTtl().toMillis()
+                            + " ms, so it is no longer known whether it was applied",
+                    Outcome.UNKNOWN,
+                    command.id());
         }
-    }
-
-    private static StorageFailedException closed(StoredKey key) {
-        return new StorageFailedException(
-                "put " + key + ": the node was closed before the write ended", Outcome.UNKNOWN, null);
     }
 
     private boolean refuses(CompletableFuture<?> result) {
         if (isClosed) {
-            result.completeExceptionally(new IllegalStateException("the node is closed"));
+            result.completeExceptionally(new UnavailableException("node " + self().id() + " is closed"));
             return true;
         }
         if (requests.isFull()) {

@@ -9,15 +9,17 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteIdException;
-import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.internal.OperationLimit;
+import io.dynamo.spi.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +76,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.plan = plan;
         this.result = result;
         this.coordinators = coordinators;
-        this.mayBeMintedElsewhere = command.attempt() == WriteCommand.Attempt.RETRY_ELSEWHERE;
+        this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
         this.retryNanos = plan.timeoutNanos() / TRIES;
         if (recorder != null) {
             PreferenceList list = PreferenceList.of(home.routing(), store.name(), key.partition());
@@ -117,10 +119,10 @@ final class ForwardRequest extends CoordinatedRequest {
             return new OverloadedException("put " + key + ": " + hintsFull, OperationLimit.RETRY_AFTER);
         }
         if (!mayBeMinted && !storageFailed.isEmpty()) {
-            return new StorageFailedException("put " + key + ": " + storageFailed, Outcome.NOT_APPLIED, null);
+            return new StorageFailedException("put " + key + ": " + storageFailed, null);
         }
         Outcome outcome = mayBeMinted ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-        return new QuorumException("forwarded write of " + key, outcome, 1, 0, tried, command.id());
+        return unconfirmed("", outcome);
     }
 
     /**
@@ -128,7 +130,7 @@ final class ForwardRequest extends CoordinatedRequest {
      * node cannot store the hint.
      */
     private void coordinateHere() {
-        WriteCommand mine = mayBeMintedElsewhere ? command.from(WriteCommand.Attempt.RETRY_ELSEWHERE) : command;
+        WriteCommand mine = mayBeMintedElsewhere ? command.as(Attempt.RETRY_ELSEWHERE) : command;
         long leftNanos = Math.max(1, deadlineNanos - home.runtime().nanoTime());
         WritePlan rest = plan.within(leftNanos);
         wakeNanos = Long.MAX_VALUE;
@@ -148,7 +150,7 @@ final class ForwardRequest extends CoordinatedRequest {
                 next(storageFailed);
             } else {
                 finish();
-                RetryOutcomes.unknownOnFailure(key, mine, result).completeExceptionally(failure);
+                RetryOutcomes.unknownOnFailure(mine, result).completeExceptionally(failure);
             }
         });
         home.coordinate(store, key, mine, rest, here);
@@ -162,15 +164,8 @@ final class ForwardRequest extends CoordinatedRequest {
                 new CoordinatePutRequest(
                         store.name(),
                         key.key(),
-                        new CoordinatePutRequest.Write(
-                                command.id(),
-                                command.seen(),
-                                command.blind(),
-                                command.seenTimestamp(),
-                                command.value(),
-                                plan.expiresAfterMillis()),
-                        new CoordinatePutRequest.Quorum(plan.w(), plan.pw(), plan.durable()),
-                        earlier()));
+                        command.as(attempt()),
+                        new CoordinatePutRequest.Quorum(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
             sendsToThis++;
             wakeNanos = Math.min(deadlineNanos, home.runtime().nanoTime() + retryNanos);
@@ -185,13 +180,11 @@ final class ForwardRequest extends CoordinatedRequest {
         return sent;
     }
 
-    private CoordinatePutRequest.EarlierAttempt earlier() {
+    private Attempt attempt() {
         if (mayBeMintedElsewhere) {
-            return CoordinatePutRequest.EarlierAttempt.ELSEWHERE;
+            return Attempt.RETRY_ELSEWHERE;
         }
-        return command.isRetry()
-                ? CoordinatePutRequest.EarlierAttempt.AT_RECEIVER
-                : CoordinatePutRequest.EarlierAttempt.NONE;
+        return command.isRetry() ? Attempt.RETRY : Attempt.FIRST;
     }
 
     @Override
@@ -226,6 +219,7 @@ final class ForwardRequest extends CoordinatedRequest {
     private void onAnswer(Peer from, CoordinatePutResponse answer) {
         if (answer.failure() != CoordinatePutResponse.Failure.NONE) {
             refusedBy(from, answer.reason());
+            mayBeMinted |= answer.outcome() == Outcome.UNKNOWN;
         }
         switch (answer.failure()) {
             case NONE -> succeed(from, answer);
@@ -286,18 +280,12 @@ final class ForwardRequest extends CoordinatedRequest {
                 new CoordinatedWrite(answer.dot().get(), answer.timestamp(), from.id(), answer.answers(), trace()));
     }
 
-    /**
-     * Reports a refused write id as an illegal argument if the application chose to retry with it. If only this request
-     * sent the write again, the first send may have been applied.
-     */
+    /** Reports a refused write id, unless only this request has sent the write again: then the caller may still retry it. */
     private void refuseId(String reason) {
         if (mayBeMinted && !command.isRetry()) {
             endUnknown(reason);
         } else {
-            WriteIdException failure = new WriteIdException(reason);
-            failed(failure);
-            finish();
-            result.completeExceptionally(failure);
+            end(new WriteIdException(reason, Outcome.NOT_APPLIED, command.id()));
         }
     }
 
@@ -313,7 +301,20 @@ final class ForwardRequest extends CoordinatedRequest {
     private void endUnknown(String lastAnswer) {
         tried.add(new ReplicaAnswer(
                 coordinators[place].id(), Status.FAILED, Duration.ofNanos(elapsedNanos()), lastAnswer));
-        end(new QuorumException("forwarded write of " + key, Outcome.UNKNOWN, 1, 0, tried, command.id()));
+        end(unconfirmed("", Outcome.UNKNOWN));
+    }
+
+    /** Returns the failure of a write for which no coordinator has reported any acknowledgement. */
+    private QuorumException unconfirmed(String when, Outcome outcome) {
+        int required = PreferenceList.of(home.routing(), store.name(), key.partition())
+                .within(Math.max(plan.w(), plan.durable()));
+        return new QuorumException(
+                "forwarded write of " + key + ", which no coordinator confirmed" + when,
+                outcome,
+                required,
+                0,
+                tried,
+                command.id());
     }
 
     private Outcome outcome(CoordinatePutResponse answer) {
@@ -342,7 +343,7 @@ final class ForwardRequest extends CoordinatedRequest {
             place = Math.min(place, coordinators.length - 1);
             tried.add(new ReplicaAnswer(
                     coordinators[place].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
-            end(new QuorumException("forwarded write of " + key, Outcome.UNKNOWN, 1, 0, tried, command.id()));
+            end(unconfirmed("", Outcome.UNKNOWN));
         } else if (sendsToThis >= 2 && !isLast() || !send()) {
             next("");
         }
@@ -354,8 +355,7 @@ final class ForwardRequest extends CoordinatedRequest {
 
     @Override
     public void onClose() {
-        end(new QuorumException(
-                "forwarded write of " + key + ": the node was closed", Outcome.UNKNOWN, 1, 0, tried, command.id()));
+        end(unconfirmed(" before this node was closed", Outcome.UNKNOWN));
     }
 
     private void end(DynamoException failure) {

@@ -26,7 +26,7 @@ final class PageRequest extends QuorumRequest {
     static final int KEYS_PER_PAGE = 256;
 
     private final byte[] after;
-    private final CompletableFuture<KeyPage> result;
+    private final CompletableFuture<PartitionKeys> result;
     private final List<ListKeysResponse> pages = new ArrayList<>(3);
 
     PageRequest(
@@ -35,7 +35,7 @@ final class PageRequest extends QuorumRequest {
             int partition,
             byte[] after,
             ReadPlan plan,
-            CompletableFuture<KeyPage> result) {
+            CompletableFuture<PartitionKeys> result) {
         super(home, store, partition, new Needs(plan.r(), plan.pr()), plan.timeoutNanos(), null);
         this.after = after;
         this.result = result;
@@ -108,17 +108,13 @@ final class PageRequest extends QuorumRequest {
                 keys.add(key);
             }
         });
-        result.complete(new KeyPage(keys, horizon == null ? after : horizon, horizon != null));
+        result.complete(new PartitionKeys(keys, horizon == null ? after : horizon, horizon != null));
     }
 
     @Override
     void fail() {
-        result.completeExceptionally(Shortfall.of(this)
-                .failure(
-                        "keys of " + store.name() + " in partition " + partition,
-                        Outcome.NOT_APPLIED,
-                        answers(),
-                        null));
+        result.completeExceptionally(Shortfall.failure(
+                this, "keys of " + store.name() + " in partition " + partition, Outcome.NOT_APPLIED, null));
     }
 
     @Override

@@ -256,7 +256,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return count;
     }
 
-    private static boolean isPrimaryIn(PreferenceList list, ReplicaCall call) {
+    static boolean isPrimaryIn(PreferenceList list, ReplicaCall call) {
         return call.isPrimary && list.isOwner(call.peer);
     }
 

@@ -24,14 +24,4 @@ public record ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean
     public ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace) {
         this(r, pr, askAll, timeoutNanos, trace, SessionGuarantee.NONE);
     }
-
-    /**
-     * Returns the same plan with a session.
-     *
-     * @param asked the writes that the result must include
-     * @return the plan
-     */
-    public ReadPlan in(SessionGuarantee asked) {
-        return new ReadPlan(r, pr, askAll, timeoutNanos, trace, asked);
-    }
 }

@@ -229,7 +229,16 @@ final class ReadRequest extends QuorumRequest {
             home.stats().latencyHistogram().add(elapsedNanos());
         }
         boolean isGivenUp = session.isSatisfiedBy(merged) && !session.isKeptBy(merged);
-        result.complete(new CoordinatedRead(merged, answered(), trace(), isGivenUp));
+        result.complete(new CoordinatedRead(merged, answered(), isConverged(), trace(), isGivenUp));
+    }
+
+    private boolean isConverged() {
+        for (VersionSet known : answers) {
+            if (known != null && known != merged && known.merge(merged) != known) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private List<String> answered() {
@@ -245,7 +254,7 @@ final class ReadRequest extends QuorumRequest {
     @Override
     void fail() {
         String operation = "get " + key + (session.isKeptBy(merged) ? "" : " with all writes of its session");
-        QuorumException failure = Shortfall.of(this).failure(operation, Outcome.NOT_APPLIED, answers(), null);
+        QuorumException failure = Shortfall.failure(this, operation, Outcome.NOT_APPLIED, null);
         if (repeated == null) {
             failed(failure);
         }

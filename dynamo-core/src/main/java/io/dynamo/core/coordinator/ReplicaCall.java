@@ -45,6 +45,11 @@ final class ReplicaCall {
         return earlierStatus != null || isOk(status);
     }
 
+    /** Returns the status of its last answer. */
+    Status okStatus() {
+        return earlierStatus == null || isOk(status) ? status : earlierStatus;
+    }
+
     private static boolean isOk(Status status) {
         return switch (status) {
             case ACKNOWLEDGED, HINTED, VALUE, TOMBSTONE, NOT_FOUND -> true;

@@ -1,11 +1,11 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.Outcome;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 
@@ -34,9 +34,7 @@ final class StorageRoom {
     static void require(StorageEngine engine, Replica replica, StorePolicy store, StoredKey key, WriteCommand command) {
         if (engine.isFull() && grows(replica, store, key, command)) {
             throw new StorageFailedException(
-                    "put " + key + ": the storage of this node is full; delete something, or raise its limit",
-                    Outcome.NOT_APPLIED,
-                    null);
+                    "put " + key + ": the storage of this node is full; delete something, or raise its limit", null);
         }
     }
 

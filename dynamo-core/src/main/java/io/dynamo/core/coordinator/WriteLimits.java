@@ -5,6 +5,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

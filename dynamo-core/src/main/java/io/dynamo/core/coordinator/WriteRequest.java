@@ -7,7 +7,6 @@ import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
-import io.dynamo.core.replica.Mint;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
@@ -15,9 +14,11 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.spi.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,16 +129,8 @@ final class WriteRequest extends QuorumRequest {
     /** Mints the version, stores it, and sends it to the other replicas. */
     void begin() {
         syncing = chooseSyncReplica();
-        Mint mint = new Mint(
-                command.id(),
-                command.seen(),
-                command.seenTimestamp(),
-                command.value(),
-                plan.expiresAfterMillis(),
-                command.attempt() != WriteCommand.Attempt.ANONYMOUS,
-                command.attempt() == WriteCommand.Attempt.RETRY_CHECKED);
         Replica.Minted minted =
-                home.replica().mint(key, mint, policy(), home.owners().role(key), this::localDone);
+                home.replica().mint(key, command, policy(), home.owners().role(key), this::localDone);
         forgotten = minted.forgotten();
         if (!forgotten.isEmpty()) {
             home.stats().truncated();
@@ -350,7 +343,7 @@ final class WriteRequest extends QuorumRequest {
 
     @Override
     void fail() {
-        if (command.attempt() == WriteCommand.Attempt.ANONYMOUS) {
+        if (command.attempt() == Attempt.ANONYMOUS) {
             remember(command.id());
         }
         QuorumException failure = failure(dot == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
@@ -375,17 +368,20 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         int all = lists.first().within(required);
-        Shortfall missing = reachable() < all
-                ? new Shortfall(all, reachable(), false)
-                : new Shortfall(lists.first().within(requiredPrimaries), reachablePrimaries(), true);
-        QuorumException failure = missing.failure(describe(), Outcome.NOT_APPLIED, unreachable, command.id());
+        boolean lacksPrimaries = reachable() >= all;
+        int needed = lacksPrimaries ? lists.first().within(requiredPrimaries) : all;
+        String operation = describe() + (lacksPrimaries ? " with pw = " + needed : "") + " was not begun, as only "
+                + (lacksPrimaries ? reachablePrimaries() + " of its primaries" : reachable() + " of its replicas")
+                + " can be reached";
+        QuorumException failure =
+                new QuorumException(operation, Outcome.NOT_APPLIED, needed, 0, unreachable, command.id());
         failed(failure);
         tell(command.operation(), key, command.id());
         result.completeExceptionally(failure);
     }
 
     private QuorumException failure(Outcome outcome) {
-        return Shortfall.of(this).failure(describe(), outcome, answers(), command.id());
+        return Shortfall.failure(this, describe(), outcome, command.id());
     }
 
     private String describe() {

@@ -15,6 +15,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.RingMember;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.internal.Stores;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -209,7 +210,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     private ClusterState successor(ClusterState state, StoreQuorum wanted) {
         if (!wanted.store().isEmpty()) {
-            EmbeddedNode.checkName(wanted.store());
+            Stores.checkName(wanted.store());
         }
         Quorums.check(wanted, settings().store(wanted.store()));
         return state.quorum(shown(state).quorum(wanted.store()), wanted);

@@ -11,37 +11,25 @@ import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
-import io.dynamo.core.client.CallerTimeout;
-import io.dynamo.core.client.StoreClient;
-import io.dynamo.core.client.StoreDefinition;
-import io.dynamo.core.client.TypedAsyncStore;
-import io.dynamo.core.client.TypedStore;
-import io.dynamo.core.client.UpdateQueue;
-import io.dynamo.core.client.WriteIdGenerator;
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.NodeSettings.Mode;
-import io.dynamo.core.config.NodeSettings.StoreSettings;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.internal.CallerTimeout;
+import io.dynamo.internal.Stores;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.NodeRuntime;
-import io.dynamo.spi.WriteWindow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,19 +38,11 @@ public final class EmbeddedNode implements DynamoNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 
-    private static final int BYTE_STORES_MAX = 1_000;
-
-    private static final Pattern STORE_NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-
     private final NodeCore core;
     private final Runnable release;
-    private final ContextTokens tokens;
-    private final WriteIdGenerator ids;
-    private final WriteWindow writes;
+    private final Stores stores;
     private final NodeInspector inspector;
     private final EmbeddedAdmin admin;
-    private final ConcurrentSkipListMap<String, TypedStore<?>> opened = new ConcurrentSkipListMap<>();
-    private final ConcurrentSkipListMap<String, TypedAsyncStore<byte[]>> asBytes = new ConcurrentSkipListMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /**
@@ -75,10 +55,13 @@ public final class EmbeddedNode implements DynamoNode {
         this.core = core;
         this.release = release;
         NodeSettings.Cluster cluster = core.settings().cluster();
-        this.tokens = new ContextTokens(
+        ContextTokens tokens = new ContextTokens(
                 cluster.name(), cluster.secret(), core.settings().limits().contextBytesMax());
-        this.ids = new WriteIdGenerator(core.runtime());
-        this.writes = new WriteWindow(core.runtime()::nanoTime, core.runtime().answers());
+        this.stores = new Stores(
+                core.runtime(),
+                core.limit(),
+                core.runtime()::wallMillis,
+                name -> new NodeByteStore(core, name, tokens));
         this.inspector = new EmbeddedInspector(core);
         this.admin = new EmbeddedAdmin(core);
     }
@@ -90,70 +73,11 @@ public final class EmbeddedNode implements DynamoNode {
 
     @Override
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
-        Objects.requireNonNull(name, "name");
-        Objects.requireNonNull(codec, "codec");
-        Objects.requireNonNull(reconciler, "reconciler");
-        checkName(name);
-        StoreSettings settings = core.settings().store(name);
-        if (settings.mode() == Mode.LWW && reconciler != Reconciler.<V>lastWriteWins()) {
-            throw new IllegalArgumentException(
-                    "stores." + name + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()");
-        }
-        StoreDefinition<V> definition = new StoreDefinition<>(name, codec, reconciler);
-        TypedStore<V> fresh = new TypedStore<>(
-                new StoreClient<>(core, definition, tokens, ids, writes),
-                updateQueue("stamps-" + name),
-                core.runtime());
-        TypedStore<?> known = opened.putIfAbsent(name, fresh);
-        return known == null ? fresh : sameType(known, definition);
-    }
-
-    static void checkName(String name) {
-        if (!STORE_NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "store '" + name + "'; a name has 1 to 64 letters, digits, dashes or underscores");
-        }
-    }
-
-    private UpdateQueue updateQueue(String chance) {
-        Lane lane = new Lane(core.runtime(), () -> {}, core::broken);
-        return new UpdateQueue(lane, core.runtime(), core.runtime().random(chance));
-    }
-
-    /** Returns a store of raw bytes for remote clients, which encode and merge values themselves. */
-    TypedAsyncStore<byte[]> bytes(String name) {
-        TypedAsyncStore<byte[]> known = asBytes.get(name);
-        if (known != null) {
-            return known;
-        }
-        checkName(name);
-        StoreDefinition<byte[]> definition = new StoreDefinition<>(name, Codec.bytes(), Reconciler.lastWriteWins());
-        TypedAsyncStore<byte[]> fresh = new TypedAsyncStore<>(
-                new StoreClient<>(core, definition, tokens, ids, writes),
-                updateQueue("client-stamps-" + name),
-                core.runtime().answers());
-        // Bounded, as remote clients could fill the memory with store names.
-        return asBytes.size() < BYTE_STORES_MAX
-                ? Objects.requireNonNullElse(asBytes.putIfAbsent(name, fresh), fresh)
-                : fresh;
-    }
-
-    WriteId newWriteId() {
-        return ids.next();
+        return stores.open(name, codec, reconciler);
     }
 
     ClientService clientService() {
-        return new EmbeddedClientService(this, core);
-    }
-
-    @SuppressWarnings("unchecked") // the same codec object has the same type
-    private static <V> Store<V> sameType(TypedStore<?> known, StoreDefinition<V> definition) {
-        StoreDefinition<?> before = known.client().definition();
-        if (before.codec() != definition.codec() || before.reconciler() != definition.reconciler()) {
-            throw new IllegalStateException("store " + definition.name()
-                    + " is open with another codec or reconciler; keep them in constants and pass the same objects");
-        }
-        return (Store<V>) known;
+        return new EmbeddedClientService(this, core, stores);
     }
 
     @Override

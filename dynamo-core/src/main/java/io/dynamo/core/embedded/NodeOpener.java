@@ -2,9 +2,9 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.Outcome;
 import io.dynamo.api.Plugins;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.config.LoadedConfig;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.PluginSelection;
@@ -13,9 +13,9 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
@@ -194,7 +194,7 @@ final class NodeOpener {
             return storage.open();
         } catch (StorageException e) {
             throw new StorageFailedException(
-                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), Outcome.NOT_APPLIED, e);
+                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), e);
         }
     }
 
@@ -238,14 +238,12 @@ final class NodeOpener {
         } catch (TimeoutException e) {
             String why = silence(endpoint, engine);
             release(endpoint, engine);
-            throw new StorageFailedException(
-                    "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s",
-                    Outcome.NOT_APPLIED,
-                    e);
+            throw new UnavailableException(
+                    "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s");
         } catch (StorageException e) {
             release(endpoint, engine);
             throw new StorageFailedException(
-                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), Outcome.NOT_APPLIED, e);
+                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), e);
         } catch (RuntimeException | Error e) {
             release(endpoint, engine);
             throw e;

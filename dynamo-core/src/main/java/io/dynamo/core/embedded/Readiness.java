@@ -1,9 +1,8 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.Health;
-import io.dynamo.api.Outcome;
-import io.dynamo.api.StorageFailedException;
-import io.dynamo.core.client.CallerTimeout;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.internal.CallerTimeout;
 import io.dynamo.spi.NodeRuntime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +34,7 @@ public final class Readiness {
      * Waits until the node can serve, or the time limit has passed.
      *
      * @param others the number of other members; 0 if none of them can answer
-     * @throws StorageFailedException if the cluster refused the node
+     * @throws UnavailableException if the cluster refused the node
      */
     public static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, int others) {
         await(node, runtime, limit, health -> health.serving() && isLinked(health, others));
@@ -68,8 +67,7 @@ public final class Readiness {
         }
         if (!health.live() || node.isTaken()) {
             node.close();
-            throw new StorageFailedException(
-                    "node " + node.id() + " was refused: " + health.problem(), Outcome.NOT_APPLIED, null);
+            throw new UnavailableException("node " + node.id() + " was refused: " + health.problem());
         }
         if (health.ready()) {
             LOG.info("node {}: open and ready: the next node may be stopped", node.id());

@@ -4,15 +4,13 @@ import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.ClusterView;
 import io.dynamo.api.Health;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
-import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
-import io.dynamo.core.coordinator.KeyPage;
+import io.dynamo.core.coordinator.PartitionKeys;
 import io.dynamo.core.coordinator.ReadPlan;
-import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
@@ -34,11 +32,13 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.versioning.Incarnation;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
@@ -83,7 +83,7 @@ public final class NodeCore {
         NodeStats stats = services.stats();
         stats.subscribeTo(events());
         new EventLog(runtime()).subscribeTo(events());
-        this.limit = new OperationLimit(settings().limits().inFlightMax(), stats::shed);
+        this.limit = new OperationLimit(settings().limits().inFlightMax(), "limits.in-flight", stats::shed);
         ClusterState state = StoredClusterState.read(services.meta(), settings());
         Links links = new Links(transport, settings(), state);
         this.lanes = new NodeLanes(
@@ -154,7 +154,7 @@ public final class NodeCore {
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(lane, result, () -> lane.coordinator().get(policy, placed, plan, result));
+            runOn(lane, result, Outcome.NOT_APPLIED, () -> lane.coordinator().get(policy, placed, plan, result));
         }
         return result;
     }
@@ -174,7 +174,7 @@ public final class NodeCore {
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(lane, result, () -> lane.coordinator().put(policy, placed, command, plan, result));
+            runOn(lane, result, Outcome.UNKNOWN, () -> lane.coordinator().put(policy, placed, command, plan, result));
         }
         return result;
     }
@@ -194,27 +194,32 @@ public final class NodeCore {
      *
      * @param store the name of the store
      * @param partition the partition
-     * @param after the position after which the page begins, {@link KeyPage#first} for the first
+     * @param after the position after which the page begins; empty for the first
      * @param plan the quorum and the timeout
      * @return the keys
      */
-    public CompletableFuture<KeyPage> keys(String store, int partition, byte[] after, ReadPlan plan) {
-        CompletableFuture<KeyPage> result = new CompletableFuture<>();
+    public CompletableFuture<PartitionKeys> keys(String store, int partition, byte[] after, ReadPlan plan) {
+
+        CompletableFuture<PartitionKeys> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(partition);
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(lane, result, () -> lane.coordinator().keys(policy, partition, after, plan, result));
+            runOn(
+                    lane,
+                    result,
+                    Outcome.NOT_APPLIED,
+                    () -> lane.coordinator().keys(policy, partition, after, plan, result));
         }
         return result;
     }
 
     /** Begins a request on a lane. If that throws, the request fails too, so that its caller does not wait forever. */
-    private static void runOn(NodeLane lane, CompletableFuture<?> result, Runnable request) {
+    private static void runOn(NodeLane lane, CompletableFuture<?> result, Outcome outcome, Runnable request) {
         lane.lane().executeOwn(() -> {
             try {
                 request.run();
             } catch (RuntimeException | Error e) {
-                result.completeExceptionally(new StorageFailedException("the node stopped: " + e, Outcome.UNKNOWN, e));
+                result.completeExceptionally(new UnavailableException("the node stopped: " + e, outcome, null, e));
                 throw e;
             }
         });
@@ -327,10 +332,9 @@ public final class NodeCore {
 
     private boolean isOpen(CompletableFuture<?> result) {
         if (isClosed) {
-            result.completeExceptionally(new IllegalStateException("node " + id() + " is closed"));
+            result.completeExceptionally(new UnavailableException("node " + id() + " is closed"));
         } else if (!problem.isEmpty()) {
-            result.completeExceptionally(new StorageFailedException(
-                    "node " + id() + " stopped: " + problem.get(), Outcome.NOT_APPLIED, null));
+            result.completeExceptionally(new UnavailableException("node " + id() + " stopped: " + problem.get()));
         } else {
             return true;
         }

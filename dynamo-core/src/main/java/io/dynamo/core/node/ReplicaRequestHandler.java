@@ -6,9 +6,11 @@ import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
-import io.dynamo.core.coordinator.WriteCommand;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -24,6 +26,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -37,6 +40,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -233,36 +237,23 @@ final class ReplicaRequestHandler {
             before.ifPresent(caller::reply);
             return;
         }
-        CoordinatePutRequest.Write write = request.write();
-        WriteCommand command = new WriteCommand(
-                write.id(),
-                write.seen(),
-                write.blind(),
-                write.seenTimestamp(),
-                write.value(),
-                attempt(request.earlier(), applied.containsKey(caller.id())));
+        WriteCommand write = request.write();
+        WriteCommand command = !write.isRetry() && applied.containsKey(caller.id()) ? write.as(Attempt.RETRY) : write;
         WritePlan plan = new WritePlan(
                 request.quorum().w(),
                 request.quorum().pw(),
                 request.quorum().durable(),
                 TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
-                false,
-                write.expiresAfterMillis());
+                false);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
-            answer(caller, failed(Failure.NOT_COORDINATOR, "not in the preference list of " + key));
+            answer(
+                    caller,
+                    failed(Failure.NOT_COORDINATOR, "not in the preference list of " + key, Outcome.NOT_APPLIED));
             return;
         }
         var unused = result.whenComplete(
                 (done, failure) -> answer(caller, failure == null ? succeeded(done) : failed(failure)));
-    }
-
-    private static WriteCommand.Attempt attempt(CoordinatePutRequest.EarlierAttempt earlier, boolean wasApplied) {
-        return switch (earlier) {
-            case NONE -> wasApplied ? WriteCommand.Attempt.RETRY : WriteCommand.Attempt.FIRST;
-            case AT_RECEIVER -> WriteCommand.Attempt.RETRY;
-            case ELSEWHERE -> WriteCommand.Attempt.RETRY_ELSEWHERE;
-        };
     }
 
     private void answer(Caller caller, CoordinatePutResponse response) {
@@ -282,7 +273,7 @@ final class ReplicaRequestHandler {
     }
 
     private static CoordinatePutResponse failed(Throwable failure) {
-        String reason = String.valueOf(failure.getMessage());
+
         if (failure instanceof QuorumException quorum) {
             return new CoordinatePutResponse(
                     Failure.QUORUM,
@@ -294,22 +285,29 @@ final class ReplicaRequestHandler {
                     Optional.empty(),
                     0);
         }
-        if (failure instanceof OverloadedException) {
-            return failed(Failure.OVERLOADED, reason);
-        }
-        if (failure instanceof HintsFullException) {
-            return failed(Failure.HINTS_FULL, reason);
-        }
-        if (failure instanceof LimitExceededException) {
-            return failed(Failure.LIMIT, reason);
-        }
-        if (failure instanceof IllegalStateException) {
-            return failed(Failure.NOT_COORDINATOR, reason);
-        }
-        return failed(failure instanceof DynamoException ? Failure.STORAGE : Failure.WRITE_ID, reason);
+        // The refusal of a retry is wrapped, as an earlier attempt may have been applied.
+        Throwable refusal =
+                failure instanceof UnavailableException && failure.getCause() instanceof DynamoException known
+                        ? known
+                        : failure;
+        Outcome outcome = failure instanceof DynamoException known ? known.outcome() : Outcome.NOT_APPLIED;
+        return failed(kind(refusal), String.valueOf(refusal.getMessage()), outcome);
     }
 
-    private static CoordinatePutResponse failed(Failure failure, String reason) {
-        return new CoordinatePutResponse(failure, reason, Outcome.NOT_APPLIED, 0, 0, List.of(), Optional.empty(), 0);
+    private static Failure kind(Throwable refusal) {
+        if (refusal instanceof OverloadedException) {
+            return Failure.OVERLOADED;
+        } else if (refusal instanceof HintsFullException) {
+            return Failure.HINTS_FULL;
+        } else if (refusal instanceof LimitExceededException) {
+            return Failure.LIMIT;
+        } else if (refusal instanceof WriteIdException) {
+            return Failure.WRITE_ID;
+        }
+        return refusal instanceof StorageFailedException ? Failure.STORAGE : Failure.NOT_COORDINATOR;
+    }
+
+    private static CoordinatePutResponse failed(Failure failure, String reason, Outcome outcome) {
+        return new CoordinatePutResponse(failure, reason, outcome, 0, 0, List.of(), Optional.empty(), 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.core.ring.StoredKey;
@@ -39,8 +40,11 @@ final class IdempotencyIndex {
             return replaced.find(id);
         }
         if (!Arrays.equals(known.key(), key.bytes())) {
-            throw new WriteIdException("write id " + id + " was used for " + StoredKey.parse(known.key())
-                    + " and cannot be used for " + key + ": use a new one");
+            throw new WriteIdException(
+                    "write id " + id + " was used for " + StoredKey.parse(known.key()) + " and cannot be used for "
+                            + key + ": use a new one",
+                    Outcome.NOT_APPLIED,
+                    id);
         }
         return known.dot();
     }

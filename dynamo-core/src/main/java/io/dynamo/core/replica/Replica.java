@@ -1,7 +1,6 @@
 package io.dynamo.core.replica;
 
 import io.dynamo.api.LocalRecord;
-import io.dynamo.api.Outcome;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.datadir.IncarnationStore;
@@ -17,6 +16,8 @@ import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
@@ -224,15 +225,14 @@ public final class Replica {
      */
     public Minted mint(
             StoredKey key,
-            Mint write,
+            WriteCommand write,
             RecordPolicy store,
             ReplicaRole role,
             Consumer<@Nullable StorageException> done) {
         require(key, role);
         Incarnation incarnation = incarnations.current();
         if (incarnation == null) {
-            throw new StorageFailedException(
-                    "the storage takes no writes: " + incarnations.problem(), Outcome.NOT_APPLIED, null);
+            throw new StorageFailedException("the storage takes no writes: " + incarnations.problem(), null);
         }
         StoredRecord record = load(key);
         long wallMicros = runtime.wallMicros();
@@ -251,13 +251,14 @@ public final class Replica {
                 // A forged context may contain actors that are not drawn yet.
             } while (write.seen().highest(own) > 0 || record.set().context().highest(own) > 0);
         }
-        Dot dot = write.repeated()
+        // Another node may have minted the write: then its version gets the dot of all repeats.
+        boolean isRepeat = write.attempt() == Attempt.RETRY_CHECKED;
+        Dot dot = isRepeat
                 ? Dot.ofRepeat(write.id())
                 : new Dot(own, record.set().context().highest(own) + 1);
-        Version version =
-                write.repeated() ? write.repeat(skewMicrosMax) : write.version(dot, timestamp, runtime.wallMillis());
+        Version version = isRepeat ? write.repeat(skewMicrosMax) : write.version(dot, timestamp, runtime.wallMillis());
         // A client may have read its own write before it repeats it.
-        CausalContext seen = write.repeated() ? write.seen().only(actor -> !actor.equals(dot.actor())) : write.seen();
+        CausalContext seen = isRepeat ? write.seen().only(actor -> !actor.equals(dot.actor())) : write.seen();
         VersionSet written = record.set().write(purged.withoutPruned(key, seen), version);
         VersionSet kept =
                 store.lastWriteOnly() ? written.withoutLosers(version, write.named(wallMicros), trusted) : written;
@@ -271,7 +272,7 @@ public final class Replica {
         Hint hint = record.hint().with(role.targets(), runtime.wallMillis());
         StoredRecord after = new StoredRecord(whole, own, hint).without(forgotten, incarnation);
         CommitBatch batch = stage(key, record, after, store, done);
-        if (write.remember()) {
+        if (write.attempt() != Attempt.ANONYMOUS) {
             writeIds.add(batch, key, write.id(), dot);
         }
         return new Minted(dot, whole, forgotten);
@@ -290,7 +291,7 @@ public final class Replica {
      *
      * @param key the key
      * @param id the write id
-     * @throws IllegalArgumentException if the id was used for another key
+     * @throws io.dynamo.api.WriteIdException if the id was used for another key
      */
     public @Nullable Remembered remembered(StoredKey key, WriteId id) {
         Dot known = writeIds.find(key, id);

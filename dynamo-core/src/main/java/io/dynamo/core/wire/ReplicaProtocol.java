@@ -6,9 +6,9 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The messages of gets, puts and key listings, between a coordinator and its replicas (Dynamo §4.5). */
 public final class ReplicaProtocol {
@@ -88,50 +88,10 @@ public final class ReplicaProtocol {
      * @param key the application's key
      * @param write the write
      * @param quorum the acknowledgements that the write needs
-     * @param earlier the nodes that may already have executed this write
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record CoordinatePutRequest(String store, byte[] key, Write write, Quorum quorum, EarlierAttempt earlier)
+    public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Quorum quorum)
             implements Message.KeyRequest {
-
-        // 3650 days, the limit of the public API.
-        private static final long LIFETIME_MILLIS_MAX = 3_650L * 24 * 60 * 60 * 1_000;
-
-        /**
-         * The content of the write.
-         *
-         * @param id the write id
-         * @param seen the causal context of the writer
-         * @param blind whether the writer said that it has read nothing
-         * @param seenTimestamp the highest timestamp that the writer has seen
-         * @param value the value; null to delete
-         * @param expiresAfterMillis the time to live of the value; 0 for no limit
-         */
-        @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-        public record Write(
-                WriteId id,
-                CausalContext seen,
-                boolean blind,
-                long seenTimestamp,
-                byte @Nullable [] value,
-                long expiresAfterMillis) {
-
-            public Write {
-                if (expiresAfterMillis < 0 || expiresAfterMillis > LIFETIME_MILLIS_MAX) {
-                    throw new IllegalArgumentException("expiresAfterMillis = " + expiresAfterMillis);
-                }
-            }
-        }
-
-        /** The nodes that may already have executed the write in an earlier attempt. */
-        public enum EarlierAttempt {
-            /** None: this is the first attempt. The network may still duplicate its frame. */
-            NONE,
-            /** At most the receiver. */
-            AT_RECEIVER,
-            /** Another node: the coordinator must read R replicas before it creates a version. */
-            ELSEWHERE
-        }
 
         /**
          * The quorum of a write.

@@ -19,6 +19,7 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
@@ -57,6 +58,8 @@ import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,14 +136,13 @@ class MessageCodecTest {
                         77),
                 new ListKeysRequest("carts", 255, KEY, 256),
                 new ListKeysResponse(List.of(new ListKeysResponse.Entry(KEY, SET.withoutValues())), true)));
-        for (CoordinatePutRequest.EarlierAttempt earlier : CoordinatePutRequest.EarlierAttempt.values()) {
-            byte[] value = earlier == CoordinatePutRequest.EarlierAttempt.AT_RECEIVER ? null : new byte[] {4};
+        for (Attempt earlier : List.of(Attempt.FIRST, Attempt.RETRY, Attempt.RETRY_ELSEWHERE)) {
+            byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
             samples.add(new CoordinatePutRequest(
                     "carts",
                     KEY,
-                    new CoordinatePutRequest.Write(ID, SEEN, value == null, 76, value, 0),
-                    new CoordinatePutRequest.Quorum(2, 1, 0),
-                    earlier));
+                    new WriteCommand(ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier),
+                    new CoordinatePutRequest.Quorum(2, 1, 0)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
             if (failure != CoordinatePutResponse.Failure.HINTS_FULL) {
@@ -292,9 +294,8 @@ class MessageCodecTest {
         return new CoordinatePutRequest(
                 "carts",
                 KEY,
-                new CoordinatePutRequest.Write(ID, SEEN, false, 76, new byte[] {4}, 60_000),
-                new CoordinatePutRequest.Quorum(2, 1, 0),
-                CoordinatePutRequest.EarlierAttempt.NONE);
+                new WriteCommand(ID, SEEN, false, 76, new byte[] {4}, new Expiry(60_000, 0), Attempt.FIRST),
+                new CoordinatePutRequest.Quorum(2, 1, 0));
     }
 
     private static List<Message> ofThoseWhoAreBehind() {

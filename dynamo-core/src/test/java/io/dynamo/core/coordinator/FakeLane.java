@@ -1,7 +1,6 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.core.admission.OperationLimit;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;
@@ -20,6 +19,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
+import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
@@ -64,6 +64,9 @@ final class FakeLane {
         requests = new PendingRequests(runtime, lane, 0, runtime.random("requests"));
         services = new LaneServices(node, self, owners, replica, requests, store -> STORE);
         coordinator = new Coordinator(
-                services, new OperationLimit(100, () -> {}), data.handoffs(), runtime.random("coordinator"));
+                services,
+                new OperationLimit(100, "limits.in-flight", () -> {}),
+                data.handoffs(),
+                runtime.random("coordinator"));
     }
 }

@@ -24,10 +24,13 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.ArrayList;
@@ -103,8 +106,9 @@ class FallbackTest {
         new Handoff(home.services, home.data.handoffs(), limiter);
     }
 
-    private WriteCommand command(int number, CausalContext seen, WriteCommand.Attempt attempt) {
-        return new WriteCommand(new WriteId(1_000, number), seen, true, 0, new byte[] {(byte) number}, attempt);
+    private WriteCommand command(int number, CausalContext seen, Attempt attempt) {
+        return new WriteCommand(
+                new WriteId(1_000, number), seen, true, 0, new byte[] {(byte) number}, Expiry.NEVER, attempt);
     }
 
     private CompletableFuture<CoordinatedWrite> put(WriteCommand command) {
@@ -114,7 +118,7 @@ class FallbackTest {
     }
 
     private Actor mint() {
-        return put(command(++writes, CausalContext.EMPTY, WriteCommand.Attempt.FIRST))
+        return put(command(++writes, CausalContext.EMPTY, Attempt.FIRST))
                 .join()
                 .dot()
                 .actor();
@@ -226,10 +230,9 @@ class FallbackTest {
     @Test
     void writeThatAFallbackHasReplaced_doesNotComeBackAsARepeat() {
         CoordinatedWrite first =
-                put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.FIRST)).join();
+                put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         CausalContext seen = CausalContext.EMPTY.with(first.dot());
-        CoordinatedWrite second =
-                put(command(2, seen, WriteCommand.Attempt.FIRST)).join();
+        CoordinatedWrite second = put(command(2, seen, Attempt.FIRST)).join();
         VersionSet handedOver = replica.peek(KEY);
 
         WriteId id = new WriteId(1_000, 1);
@@ -242,10 +245,10 @@ class FallbackTest {
 
     @Test
     void retryOfAStoredHint_mintsNothing() {
-        WriteCommand write = command(1, CausalContext.EMPTY, WriteCommand.Attempt.FIRST);
+        WriteCommand write = command(1, CausalContext.EMPTY, Attempt.FIRST);
         CoordinatedWrite first = put(write).join();
 
-        WriteCommand repeat = command(1, CausalContext.EMPTY, WriteCommand.Attempt.RETRY);
+        WriteCommand repeat = command(1, CausalContext.EMPTY, Attempt.RETRY);
 
         assertThat(put(repeat).join().dot()).isEqualTo(first.dot());
         assertThat(replica.peek(KEY).versions()).hasSize(1);
@@ -254,11 +257,11 @@ class FallbackTest {
     @Test
     void retryAfterHandoff_readsTheOwners_andMintsNothing() {
         CoordinatedWrite first =
-                put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.FIRST)).join();
+                put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         VersionSet known = replica.peek(KEY);
         handOver();
 
-        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.RETRY));
+        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
         answer(e, known);
         assertThat(repeat).as("a majority of the owners is two").isNotDone();
         answer(a, known);
@@ -270,10 +273,10 @@ class FallbackTest {
     @Test
     void retryAfterHandoff_ifNoOwnerKnowsTheWrite_mintsAnewAndOnce() {
         CoordinatedWrite first =
-                put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.FIRST)).join();
+                put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         handOver();
 
-        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.RETRY));
+        CompletableFuture<CoordinatedWrite> repeat = put(command(1, CausalContext.EMPTY, Attempt.RETRY));
         runtime.advance(SECOND / 2 + 1);
 
         assertThat(repeat.join().dot()).isNotEqualTo(first.dot());
@@ -287,8 +290,7 @@ class FallbackTest {
         VersionSet others = replica.peek(KEY);
         handOver();
 
-        CompletableFuture<CoordinatedWrite> second =
-                put(command(9, CausalContext.EMPTY, WriteCommand.Attempt.RETRY_ELSEWHERE));
+        CompletableFuture<CoordinatedWrite> second = put(command(9, CausalContext.EMPTY, Attempt.RETRY_ELSEWHERE));
         answer(e, others);
         answer(a, others);
 
@@ -308,7 +310,7 @@ class FallbackTest {
         open(10);
         List.of(a, b, e).forEach(peer -> peer.isLinked = false);
 
-        CompletableFuture<CoordinatedWrite> result = put(command(1, CausalContext.EMPTY, WriteCommand.Attempt.FIRST));
+        CompletableFuture<CoordinatedWrite> result = put(command(1, CausalContext.EMPTY, Attempt.FIRST));
 
         assertThatThrownBy(result::join)
                 .isInstanceOf(CompletionException.class)
@@ -319,7 +321,7 @@ class FallbackTest {
         assertThat(entries(KeySpace.WRITE_IDS)).isEmpty();
         assertThat(replica.remembered(KEY, new WriteId(1_000, 1))).isNull();
         CompletableFuture<CoordinatedWrite> forwarded = new CompletableFuture<>();
-        WriteCommand command = command(2, CausalContext.EMPTY, WriteCommand.Attempt.FIRST);
+        WriteCommand command = command(2, CausalContext.EMPTY, Attempt.FIRST);
         lane.execute(() -> coordinator.putForwarded(STORE, KEY, command, W1, forwarded));
         assertThatThrownBy(forwarded::join).cause().isInstanceOf(HintsFullException.class);
     }

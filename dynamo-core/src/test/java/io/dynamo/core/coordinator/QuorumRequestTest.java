@@ -18,11 +18,14 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.Expiry;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
@@ -402,7 +405,8 @@ class QuorumRequestTest {
                 seen == null,
                 0,
                 ("value" + number).getBytes(),
-                WriteCommand.Attempt.ANONYMOUS);
+                Expiry.NEVER,
+                Attempt.ANONYMOUS);
     }
 
     private CompletableFuture<CoordinatedRead> get(ReadPlan plan) {

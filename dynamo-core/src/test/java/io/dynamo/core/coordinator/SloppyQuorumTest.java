@@ -17,11 +17,14 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -297,7 +300,8 @@ class SloppyQuorumTest {
                 seen == null,
                 0,
                 ("value" + number).getBytes(),
-                WriteCommand.Attempt.ANONYMOUS);
+                Expiry.NEVER,
+                Attempt.ANONYMOUS);
     }
 
     private CompletableFuture<CoordinatedRead> get(ReadPlan plan) {

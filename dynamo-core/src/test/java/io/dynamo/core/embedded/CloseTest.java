@@ -10,6 +10,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.spi.StorageEngine;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class CloseTest {
 
         assertThat(node.health().live()).isFalse();
         assertThatThrownBy(() -> store.get("k"))
-                .isInstanceOf(IllegalStateException.class)
+                .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("closed");
         Awaitility.await("its threads have ended")
                 .until(() -> threads("dynamo-closing-").isEmpty());

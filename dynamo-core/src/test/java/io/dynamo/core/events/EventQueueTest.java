@@ -7,7 +7,7 @@ import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeEvent.EventsLost;
 import io.dynamo.api.NodeEvent.RecoveryChanged;
 import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.core.runtime.SystemRuntime;
+import io.dynamo.internal.SystemRuntime;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,6 +1,6 @@
 package io.dynamo.core.runtime;
 
-import io.dynamo.core.admission.OperationLimit;
+import io.dynamo.internal.OperationLimit;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
@@ -16,7 +16,7 @@ class AdmissionConcurrencyTest {
 
     /** The concurrent operations; leaving without having entered only lowers the count. */
     public static final class Door {
-        private final OperationLimit limit = new OperationLimit(2, () -> {});
+        private final OperationLimit limit = new OperationLimit(2, "limits.in-flight", () -> {});
 
         @Operation
         public boolean enter() {

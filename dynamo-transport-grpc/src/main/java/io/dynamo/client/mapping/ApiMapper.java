@@ -1,13 +1,20 @@
 package io.dynamo.client.mapping;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
+import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.Seen;
+import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.spi.ByteStore.Sibling;
+import io.dynamo.spi.ByteStore.Siblings;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -89,6 +96,38 @@ public final class ApiMapper {
                 response.getCoordinator(),
                 response.getAcknowledgedList(),
                 response.getHintedList(),
+                TraceMapper.fromProto(response.getTrace()));
+    }
+
+    public static GetResponse siblings(Siblings read, long ring) {
+        GetResponse.Builder response = GetResponse.newBuilder()
+                .setLatest(read.latest())
+                .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
+                .setConverged(read.isConverged())
+                .setSessionExpired(read.sessionExpired())
+                .addAllAnswered(read.answered())
+                .setTrace(TraceMapper.toProto(read.trace()))
+                .setRing(ring);
+        for (Sibling sibling : read.values()) {
+            response.addValues(Value.newBuilder()
+                    .setData(UnsafeByteOperations.unsafeWrap(sibling.value()))
+                    .setExpiresAtMillis(sibling.expiresAtMillis()));
+        }
+        return response.build();
+    }
+
+    public static Siblings siblings(GetResponse response) {
+        List<Sibling> values = new ArrayList<>(response.getValuesCount());
+        for (Value value : response.getValuesList()) {
+            values.add(new Sibling(value.getData().toByteArray(), value.getExpiresAtMillis()));
+        }
+        return new Siblings(
+                values,
+                response.getLatest(),
+                Context.ofBytes(response.getContext().toByteArray()),
+                response.getConverged(),
+                response.getSessionExpired(),
+                response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()));
     }
 }

@@ -11,17 +11,19 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.internal.Failures;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,7 @@ public final class ErrorMapper {
 
     /** Returns the error for a read, or for any other request that changes nothing. */
     public static StatusRuntimeException ofRead(Throwable thrown) {
-        Throwable cause = causeOf(thrown);
+        Throwable cause = Failures.unwrap(thrown);
         return status(cause, failure(cause));
     }
 
@@ -63,7 +65,13 @@ public final class ErrorMapper {
      * @param succeeded whether the node applied the write, and only the response could not be created
      */
     public static StatusRuntimeException ofWrite(Throwable thrown, Option.Id name, boolean succeeded) {
-        Throwable cause = causeOf(thrown);
+        Throwable cause = Failures.unwrap(thrown);
+        // The refusal of a retry keeps its kind; the outcome is set below.
+        if (name.repeated()
+                && cause instanceof UnavailableException
+                && cause.getCause() instanceof DynamoException refusal) {
+            cause = refusal;
+        }
         Failure.Builder failure = failure(cause).toBuilder();
         if (name.repeated() || succeeded) {
             failure.setOutcome(io.dynamo.client.proto.Outcome.OUTCOME_UNKNOWN);
@@ -74,10 +82,6 @@ public final class ErrorMapper {
             failure.setKind(Kind.KIND_DEFECT);
         }
         return status(cause, failure.setWriteId(ApiMapper.writeId(name.id())).build());
-    }
-
-    private static Throwable causeOf(Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 
     private static StatusRuntimeException status(Throwable cause, Failure failure) {
@@ -146,7 +150,9 @@ public final class ErrorMapper {
         if (cause instanceof IllegalArgumentException) {
             return Kind.KIND_ARGUMENT;
         }
-        return cause instanceof IllegalStateException ? Kind.KIND_CLOSED : Kind.KIND_DEFECT;
+        return cause instanceof UnavailableException || cause instanceof IllegalStateException
+                ? Kind.KIND_CLOSED
+                : Kind.KIND_DEFECT;
     }
 
     private static Failure quorum(Failure.Builder failure, QuorumException quorum) {
@@ -222,7 +228,7 @@ public final class ErrorMapper {
     }
 
     /**
-     * Returns the exception that an embedded node would have thrown.
+     * Returns the exception that an embedded node would have thrown. The caller restates it if {@link #outcome} is unknown.
      *
      * @param id the id of the failed write; null for a read
      */
@@ -234,7 +240,7 @@ public final class ErrorMapper {
             case KIND_ARGUMENT -> new IllegalArgumentException(message);
             case KIND_PERMISSION -> new SecurityException(message);
             case KIND_ABORTED -> new CancellationException(message);
-            case KIND_WRITE_ID -> new WriteIdException(message);
+            case KIND_WRITE_ID -> new WriteIdException(message, outcome, Objects.requireNonNull(id));
             case KIND_CONTEXT -> new InvalidContextException(message);
             case KIND_LIMIT -> new LimitExceededException(message);
             case KIND_OVERLOADED ->
@@ -249,8 +255,9 @@ public final class ErrorMapper {
                                 .map(ErrorMapper::answer)
                                 .toList(),
                         id);
-            case KIND_STORAGE, KIND_CLOSED -> new StorageFailedException(message, outcome, thrown);
-            default -> new IllegalStateException("the node failed: " + message, thrown);
+            case KIND_STORAGE -> new StorageFailedException(message, thrown);
+            case KIND_CLOSED, KIND_CLUSTER -> new UnavailableException(message, Outcome.NOT_APPLIED, null, thrown);
+            default -> new UnavailableException("the node failed: " + message, Outcome.NOT_APPLIED, null, thrown);
         };
     }
 

@@ -4,13 +4,16 @@ import com.google.protobuf.ByteString;
 import io.dynamo.api.Option;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
+import io.dynamo.spi.Expiry;
+import io.dynamo.spi.RequestOptions;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Converts request options between the API and protobuf. */
@@ -24,77 +27,41 @@ public final class OptionMapper {
 
     private OptionMapper() {}
 
-    public static ReadOptions read(Option... options) {
-        ReadOptions.Builder read = ReadOptions.newBuilder();
-        for (Option option : options) {
-            if (option instanceof Option.Replicas replicas) {
-                switch (replicas.kind()) {
-                    case R -> read.setR(replicas.count());
-                    case PR -> read.setPr(replicas.count());
-                    default -> {}
-                }
-            } else if (option instanceof Option.Timeout timeout && !timeout.onlyShortens()) {
-                read.setTimeoutMillis(millis(timeout.limit()));
-            } else if (option instanceof Option.Profile profile) {
-                read.setProfile(profile.name());
-            } else if (option == Option.Flag.ASK_ALL) {
-                read.setAskAll(true);
-            } else if (option == Option.Flag.TRACE) {
-                read.setTrace(true);
-            } else if (option instanceof Option.Session session) {
-                read.setSession(ByteString.copyFrom(session.seen().toBytes()));
-            }
-        }
+    public static ReadOptions read(RequestOptions options) {
+        ReadOptions.Builder read = ReadOptions.newBuilder()
+                .setAskAll(options.askAll())
+                .setTrace(options.trace())
+                .setSession(ByteString.copyFrom(options.session().toBytes()));
+        ifSet(options.r(), read::setR);
+        ifSet(options.pr(), read::setPr);
+        ifSet(options.profile(), read::setProfile);
+        ifSet(options.timeout(), limit -> read.setTimeoutMillis(millis(limit)));
         return read.build();
     }
 
-    public static WriteOptions write(Option... options) {
-        WriteOptions.Builder write = WriteOptions.newBuilder();
-        for (Option option : options) {
-            if (option instanceof Option.Replicas replicas) {
-                switch (replicas.kind()) {
-                    case W -> write.setW(replicas.count());
-                    case PW -> write.setPw(replicas.count());
-                    case DURABLE -> write.setDurable(replicas.count());
-                    default -> {}
-                }
-            } else if (option instanceof Option.Timeout timeout && !timeout.onlyShortens()) {
-                write.setTimeoutMillis(millis(timeout.limit()));
-            } else if (option instanceof Option.Profile profile) {
-                write.setProfile(profile.name());
-            } else if (option instanceof Option.Lifetime limited) {
-                write.setExpiresAfterMillis(limited.lifetime().toMillis());
-            } else if (option == Option.Flag.TRACE) {
-                write.setTrace(true);
-            }
+    public static WriteOptions write(RequestOptions options, @Nullable Expiry expiry) {
+        WriteOptions.Builder write = WriteOptions.newBuilder().setTrace(options.trace());
+        ifSet(options.w(), write::setW);
+        ifSet(options.pw(), write::setPw);
+        ifSet(options.durable(), write::setDurable);
+        ifSet(options.profile(), write::setProfile);
+        ifSet(options.timeout(), limit -> write.setTimeoutMillis(millis(limit)));
+        if (expiry != null && expiry.afterMillis() > 0) {
+            write.setExpiresAfterMillis(expiry.afterMillis());
+        } else if (expiry != null) {
+            write.setExpiresAtMillis(expiry.atMillis());
         }
         return write.build();
     }
 
+    private static <T> void ifSet(@Nullable T value, Consumer<T> setter) {
+        if (value != null) {
+            setter.accept(value);
+        }
+    }
+
     private static int millis(Duration limit) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis()));
-    }
-
-    /** Refuses a missing array, and a missing option in it. */
-    public static void refuseNull(Option... options) {
-        Objects.requireNonNull(options, "options");
-        for (Option option : options) {
-            Objects.requireNonNull(option, "options");
-        }
-    }
-
-    /** Returns the time limit of a client's operation. */
-    public static Duration timeout(Duration defaultValue, Option... options) {
-        Duration timeout = defaultValue;
-        for (Option option : options) {
-            timeout = option instanceof Option.Timeout given && !given.onlyShortens() ? given.limit() : timeout;
-        }
-        for (Option option : options) {
-            boolean isShorter =
-                    option instanceof Option.Timeout given && given.limit().compareTo(timeout) < 0;
-            timeout = isShorter ? ((Option.Timeout) option).limit() : timeout;
-        }
-        return timeout;
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(limit)));
     }
 
     public static Option[] options(ReadOptions read) {
@@ -133,6 +100,10 @@ public final class OptionMapper {
                     Long.compareUnsigned(write.getExpiresAfterMillis(), most) > 0
                             ? most
                             : write.getExpiresAfterMillis())));
+        }
+        if (write.hasExpiresAtMillis()) {
+            long at = write.getExpiresAtMillis();
+            options.add(at == 0 ? Option.neverExpires() : Option.expiresAt(Instant.ofEpochMilli(at)));
         }
         options.add(name);
         return common(

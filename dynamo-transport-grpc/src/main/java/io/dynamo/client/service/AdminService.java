@@ -58,6 +58,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setCluster(node.cluster())
                     .setNode(node.health().node())
                     .setNowMillis(ring.nowMillis())
+                    .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
                     .setStoreDefaults(store(ring.storeDefaults()));
             ring.stores().forEach(store -> response.addStores(store(store)));

@@ -1,15 +1,11 @@
 package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.OptionMapper;
-import io.dynamo.client.mapping.TraceMapper;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
@@ -17,14 +13,21 @@ import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.PutRequest;
-import io.dynamo.client.proto.Value;
+import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.spi.ClientService;
+import io.dynamo.spi.RequestOptions;
+import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the gRPC service {@code dynamo.v1.KeyValue}: reads and writes for remote clients. Thread: called on event
@@ -40,74 +43,71 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-        read(
-                answer,
-                request.getCluster(),
-                node -> node.store(request.getStore())
-                        .get(request.getKey(), OptionMapper.options(request.getOptions())),
-                KeyValueService::response);
-    }
-
-    private static GetResponse response(ClientService node, ReadResult<byte[]> result) {
-        GetResponse.Builder response = GetResponse.newBuilder()
-                .setContext(UnsafeByteOperations.unsafeWrap(result.context().toBytes()))
-                .setTrace(TraceMapper.toProto(result.trace()))
-                .setRing(node.ringDigest())
-                .setSessionExpired(result.sessionExpired());
-        byte[] latest = result.value().orElse(null);
-        for (byte[] value : result.siblings()) {
-            if (value == latest) {
-                response.setLatest(response.getValuesCount());
-            }
-            response.addValues(Value.newBuilder().setData(UnsafeByteOperations.unsafeWrap(value)));
-        }
-        return response.build();
+        read(answer, request.getCluster(), node -> {
+            ByteStore store = node.store(request.getStore());
+            RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
+            return store.get(request.getKey(), options, store.timeoutNanos(options, false))
+                    .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
+        });
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> answer) {
-        write(answer, request.getCluster(), request.getName(), (node, name) -> {
-            Context seen = ApiMapper.context(request.getSeen());
-            Option[] options = OptionMapper.options(request.getOptions(), name);
-            byte[] value = request.getValue().toByteArray();
-            return node.store(request.getStore()).put(request.getKey(), value, seen, options);
-        });
+        write(
+                answer,
+                request.getCluster(),
+                request.getName(),
+                (node, name) -> write(
+                        node.store(request.getStore()),
+                        request.getKey(),
+                        request.getValue().toByteArray(),
+                        request.getSeen(),
+                        request.getOptions(),
+                        name));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> answer) {
-        write(answer, request.getCluster(), request.getName(), (node, name) -> {
-            Context seen = ApiMapper.context(request.getSeen());
-            Option[] options = OptionMapper.options(request.getOptions(), name);
-            return node.store(request.getStore()).delete(request.getKey(), seen, options);
-        });
+        write(
+                answer,
+                request.getCluster(),
+                request.getName(),
+                (node, name) -> write(
+                        node.store(request.getStore()),
+                        request.getKey(),
+                        null,
+                        request.getSeen(),
+                        request.getOptions(),
+                        name));
+    }
+
+    private static CompletionStage<WriteResult> write(
+            ByteStore store, String key, byte @Nullable [] value, Seen seen, WriteOptions given, Option.Id name) {
+        RequestOptions options =
+                RequestOptions.of(value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
+        Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+        Write write = new Write(value, ApiMapper.context(seen), options.expiry(), name.id(), attempt);
+        return store.write(key, write, options, store.timeoutNanos(options, true));
     }
 
     @Override
     public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
-        read(
-                answer,
-                request.getCluster(),
-                node -> node.keys(
-                        request.getStore(),
-                        request.getPage().toByteArray(),
-                        OptionMapper.options(request.getOptions())),
-                (node, page) -> KeysResponse.newBuilder()
-                        .addAllKeys(page.keys())
-                        .setNextPage(ByteString.copyFrom(page.next()))
-                        .setRing(node.ringDigest())
-                        .build());
+        read(answer, request.getCluster(), node -> {
+            ByteStore store = node.store(request.getStore());
+            RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
+            return store.keys(request.getPage().toByteArray(), options, store.timeoutNanos(options, false))
+                    .thenApply(page -> KeysResponse.newBuilder()
+                            .addAllKeys(page.keys())
+                            .setNextPage(ByteString.copyFrom(page.next()))
+                            .setRing(node.ringDigest())
+                            .build());
+        });
     }
 
-    private <T, A> void read(
-            StreamObserver<A> answer,
-            String cluster,
-            Function<ClientService, CompletionStage<T>> call,
-            BiFunction<ClientService, T, A> response) {
+    private <A> void read(StreamObserver<A> answer, String cluster, Function<ClientService, CompletionStage<A>> call) {
         CompletionStage<A> stage;
         try {
-            ClientService node = services.node(cluster);
-            stage = call.apply(node).thenApply(done -> response.apply(node, done));
+            stage = call.apply(services.node(cluster));
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofRead(e));
             return;

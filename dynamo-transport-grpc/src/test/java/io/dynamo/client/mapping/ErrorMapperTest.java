@@ -10,6 +10,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.client.proto.Failure;
@@ -47,7 +48,8 @@ class ErrorMapperTest {
     @Test
     void otherFailures_arriveAsWhatTheyWere() {
         assertThat(across(new IllegalArgumentException("w = 9"))).isExactlyInstanceOf(IllegalArgumentException.class);
-        assertThat(across(new WriteIdException("too old"))).isInstanceOf(WriteIdException.class);
+        assertThat(across(new WriteIdException("too old", Outcome.NOT_APPLIED, ID)))
+                .isInstanceOf(WriteIdException.class);
         assertThat(across(new InvalidContextException("foreign"))).isInstanceOf(InvalidContextException.class);
         assertThat(across(new LimitExceededException("too many")))
                 .isInstanceOf(LimitExceededException.class)
@@ -56,10 +58,8 @@ class ErrorMapperTest {
                 .isInstanceOfSatisfying(
                         OverloadedException.class,
                         e -> assertThat(e.retryAfter()).isEqualTo(Duration.ofMillis(50)));
-        assertThat(across(new StorageFailedException("disk", Outcome.UNKNOWN, null)))
-                .isInstanceOfSatisfying(
-                        StorageFailedException.class,
-                        e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+        assertThat(across(new StorageFailedException("disk", null))).isInstanceOf(StorageFailedException.class);
+        assertThat(across(new UnavailableException("closed"))).isInstanceOf(UnavailableException.class);
     }
 
     @Test
@@ -71,7 +71,7 @@ class ErrorMapperTest {
 
     @Test
     void failedWrite_reportsItsId_andARetryIsNeverNotApplied() {
-        RuntimeException refusal = new StorageFailedException("closed", Outcome.NOT_APPLIED, null);
+        RuntimeException refusal = new UnavailableException("closed");
         Failure first = ErrorMapper.failureOf(ErrorMapper.ofWrite(refusal, new Option.Id(ID, false), false));
         assertThat(ErrorMapper.outcome(first)).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(first.getWriteId()).isEqualTo(ApiMapper.writeId(ID));

@@ -180,8 +180,8 @@ final class SourceRules {
         }
 
         private void reportLock(Tree node) {
-            boolean systemRuntime = path.contains("/io/dynamo/core/runtime/System");
-            if (path.startsWith("dynamo-core/src/main/") && !systemRuntime) {
+
+            if (path.startsWith("dynamo-core/src/main/")) {
                 report(node, "synchronized: state belongs to a lane, post a task to it instead of locking");
             }
         }

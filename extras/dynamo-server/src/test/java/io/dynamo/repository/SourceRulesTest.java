@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Reads the sources of all modules.  */
 class SourceRulesTest {
     private static final String MAIN = "dynamo-core/src/main/java/io/dynamo/core/Sample.java";
-    private static final String SYSTEM = "dynamo-core/src/main/java/io/dynamo/core/runtime/SystemSample.java";
     private static final String TEST = "dynamo-core/src/test/java/io/dynamo/core/SampleTest.java";
     private static final String NEVER = "dynamo-core/src/test/java/io/dynamo/core/Sample.java";
     private static final String IT = "dynamo-core/src/test/java/io/dynamo/core/SampleIT.java";
@@ -129,7 +128,6 @@ class SourceRulesTest {
                 MAIN + " | synchronized void m() {} | post a task to it instead of locking",
                 MAIN + " | void m() { synchronized (this) {} } | post a task to it instead of locking",
                 MAIN + " | String s = \"synchronized\"; |",
-                SYSTEM + " | synchronized void m() {} |",
                 MAIN + " | static int count; | static field count is not final",
                 MAIN + " | static final int COUNT = 1; |",
                 MAIN + " | interface Inner { int COUNT = 1; } |",

@@ -8,7 +8,6 @@ import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.node.LaneData;
-import io.dynamo.core.replica.Mint;
 import io.dynamo.core.replica.OwnedKeys;
 import io.dynamo.core.replica.RecordCache;
 import io.dynamo.core.replica.RecordPolicy;
@@ -17,11 +16,14 @@ import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.internal.SystemRuntime;
+import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.Expiry;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageProvider;
@@ -123,8 +125,14 @@ public class ReplicaWriteBenchmark {
         int number = next++;
         StoredKey key = keys[number % KEYS];
         CountDownLatch done = new CountDownLatch(1);
-        Mint mint = new Mint(
-                new WriteId(runtime.wallMillis(), number), CausalContext.EMPTY, 0, Samples.VALUE, 0, false, false);
+        WriteCommand mint = new WriteCommand(
+                new WriteId(runtime.wallMillis(), number),
+                CausalContext.EMPTY,
+                false,
+                0,
+                Samples.VALUE,
+                Expiry.NEVER,
+                Attempt.ANONYMOUS);
         RecordPolicy policy = new RecordPolicy(durability, true);
         lane.executeOwn(() -> replica.mint(key, mint, policy, ReplicaRole.OWNER, failure -> done.countDown()));
         done.await();

@@ -1,5 +1,6 @@
 package io.dynamo.examples.cart;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,8 +33,7 @@ class CartsTest {
     private record Found(
             Optional<AddWinsCart> value,
             List<AddWinsCart> siblings,
-            Context context,
-            boolean sessionExpired,
+            Context context, Optional<Instant> expiresAt, List<String> answered, boolean sessionExpired,
             Trace trace)
             implements ReadResult<AddWinsCart> {}
 
@@ -97,7 +97,7 @@ class CartsTest {
     @SuppressWarnings("unchecked")
     private Store<AddWinsCart> store() {
         AddWinsCart pen = AddWinsCart.EMPTY.add("pen", 1).stamp(1, 1);
-        Found found = new Found(Optional.of(pen), List.of(pen), Context.none(), false, Trace.EMPTY);
+        Found found = new Found(Optional.of(pen), List.of(pen), Context.none(), Optional.empty(), List.of(), false, Trace.EMPTY);
         AsyncStore<AddWinsCart> async = (AsyncStore<AddWinsCart>) proxy(AsyncStore.class, (self, method, arguments) -> {
             note(method.getName(), arguments);
             return updated;

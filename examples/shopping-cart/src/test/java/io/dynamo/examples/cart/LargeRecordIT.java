@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class LargeRecordIT {
 
     private static final List<String> IDS = List.of("a", "b", "c");
-    private static final Option PATIENTLY = Option.timeout(Duration.ofSeconds(30));
+    private static final Option PATIENTLY = Option.timeout(Duration.ofSeconds(10));
 
     private final List<DynamoNode> nodes = new ArrayList<>();
 

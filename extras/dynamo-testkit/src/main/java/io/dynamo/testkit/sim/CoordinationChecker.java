@@ -3,9 +3,9 @@ package io.dynamo.testkit.sim;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
-import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest.EarlierAttempt;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
+import io.dynamo.spi.ByteStore.Attempt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class CoordinationChecker {
         forwards.put(
                 from + "/" + requestId + "/" + to, new Forward(request.write().id(), to));
         Asked asked = find(request.write().id(), to, key);
-        if (request.earlier() == EarlierAttempt.ELSEWHERE) {
+        if (request.write().attempt() == Attempt.RETRY_ELSEWHERE) {
             asked.isWarned = true;
         } else {
             unwarned.add(request.write().id() + "/" + to);

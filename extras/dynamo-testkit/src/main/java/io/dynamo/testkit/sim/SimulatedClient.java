@@ -9,10 +9,9 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
-import io.dynamo.core.client.ReadRespondents;
 import io.dynamo.testkit.check.ReadEvent;
 import io.dynamo.testkit.check.WriteEvent;
 import io.dynamo.testkit.check.WriteEvent.Outcome;
@@ -20,13 +19,14 @@ import io.dynamo.testkit.sim.Step.Operation;
 import io.dynamo.testkit.sim.Step.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -213,7 +213,7 @@ final class SimulatedClient {
                                             first,
                                             key,
                                             checker.profile().shape().n(),
-                                            ((ReadRespondents) result).answered()),
+                                            result.answered()),
                             result.sessionExpired() ? new TreeSet<>() : session),
                     result.context(),
                     began);
@@ -269,8 +269,8 @@ final class SimulatedClient {
                 }
                 finish(write, id, failure);
                 Optional<WriteId> name = given;
-                if (failure instanceof QuorumException quorum && given.isEmpty()) {
-                    name = quorum.writeId();
+                if (failure instanceof DynamoException refusal && given.isEmpty()) {
+                    name = refusal.writeId();
                     name.ifPresent(found -> checker.named(write, found));
                 }
                 if (failure != null
@@ -288,13 +288,9 @@ final class SimulatedClient {
 
         /** Sends the write. A write id that the node refuses at the call, as its clock differs, is a refusal like others. */
         private CompletionStage<WriteResult> send(WriteEvent write, Known known, String id, Option... options) {
-            try {
-                return write.isDelete()
-                        ? store(id).delete(operation.key(), known.context(), options)
-                        : store(id).put(operation.key(), TestValues.of(key, write.number()), known.context(), options);
-            } catch (WriteIdException refused) {
-                return CompletableFuture.failedFuture(refused);
-            }
+            return write.isDelete()
+                    ? store(id).delete(operation.key(), known.context(), options)
+                    : store(id).put(operation.key(), TestValues.of(key, write.number()), known.context(), options);
         }
 
         /** Draws the number of copies that must be synced although the store does not sync. */
@@ -335,12 +331,10 @@ final class SimulatedClient {
 
         /** Checks that a failure is one of the documented exceptions. */
         private void judge(String id, String what, Throwable failure) {
-            String why = String.valueOf(failure.getMessage());
-            boolean isDocumented = failure instanceof DynamoException
-                    || failure instanceof ResponseDeadlines.NoAnswer
-                    || failure instanceof IllegalStateException && why.endsWith("closed")
-                    || failure instanceof IllegalArgumentException && why.startsWith("write id");
-            if (!isDocumented) {
+            if (failure instanceof QuorumException quorum && !addsUp(quorum)) {
+                checker.violated("COUNT " + key + ": " + what + " on " + id + ": " + failure);
+            }
+            if (!(failure instanceof DynamoException || failure instanceof ResponseDeadlines.NoAnswer)) {
                 checker.violated("THREW " + key + ": " + what + " on " + id + ": " + failure);
             }
             checker.failures++;
@@ -357,6 +351,16 @@ final class SimulatedClient {
                 }
             });
         }
+    }
+
+    /** Returns whether a failure counts exactly the good answers that it lists without a reservation. */
+    private static boolean addsUp(QuorumException failure) {
+        Set<Status> good = EnumSet.range(Status.ACKNOWLEDGED, Status.NOT_FOUND);
+        long counted = failure.replicas().stream()
+                .filter(answer ->
+                        good.contains(answer.status()) && answer.detail().isEmpty())
+                .count();
+        return counted == failure.acknowledged() && counted < failure.required();
     }
 
     private static Outcome outcomeOf(Throwable failure) {

@@ -11,6 +11,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -79,9 +80,8 @@ class OperationLimitTest {
     private static void assertMisuseTakesNoPlace(Store<String> store) {
         for (int i = 0; i < 5; i++) {
             assertThatThrownBy(() -> store.get("")).isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> store.async().get("")).isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> store.async().put("", "v", Context.none()))
-                    .isInstanceOf(IllegalArgumentException.class);
+            assertThat(store.async().get("")).isCompletedExceptionally();
+            assertThat(store.async().put("", "v", Context.none())).isCompletedExceptionally();
         }
     }
 
@@ -139,7 +139,7 @@ class OperationLimitTest {
 
             assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), Option.retryOf(id)))
                     .as("the first try was applied")
-                    .isInstanceOfSatisfying(QuorumException.class, e -> {
+                    .isInstanceOfSatisfying(UnavailableException.class, e -> {
                         assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
                         assertThat(e.writeId()).contains(id);
                     })

@@ -32,7 +32,7 @@ class MemoryStorageEngineTest extends StorageEngineContract {
 
     @Test
     void write_pastTheLimit_failsNamingItAndAppliesNothing() {
-        try (StorageEngine engine = engineOf(1_000)) {
+        try (StorageEngine engine = engineOf(1_024)) {
             assertThat(put(engine, "a", 500)).isNull();
             StorageException failure = write(
                     engine,
@@ -40,7 +40,7 @@ class MemoryStorageEngineTest extends StorageEngineContract {
                             .delete(KeySpace.RECORDS, bytes("zzz"))
                             .put(KeySpace.META, bytes("m"), new byte[1])
                             .put(KeySpace.RECORDS, bytes("b"), new byte[600]));
-            assertThat(failure).hasMessageContaining("storage.memory.max-bytes = 1000");
+            assertThat(failure).hasMessageContaining("storage.memory.max-bytes = 1024");
             assertThat(engine.get(KeySpace.META, bytes("m"))).isNull();
             assertThat(engine.get(KeySpace.RECORDS, bytes("b"))).isNull();
             assertThat(engine.statistics()).containsEntry("entries", 1L).containsEntry("bytes", 565L);
@@ -49,23 +49,23 @@ class MemoryStorageEngineTest extends StorageEngineContract {
 
     @Test
     void write_replacingAtTheLimit_isTaken() {
-        try (StorageEngine engine = engineOf(1_000)) {
+        try (StorageEngine engine = engineOf(1_024)) {
             assertThat(put(engine, "a", 900)).isNull();
-            assertThat(put(engine, "a", 935)).isNull();
-            assertThat(put(engine, "a", 936)).isNotNull();
-            assertThat(engine.statistics()).containsEntry("bytes", 1_000L);
+            assertThat(put(engine, "a", 959)).isNull();
+            assertThat(put(engine, "a", 960)).isNotNull();
+            assertThat(engine.statistics()).containsEntry("bytes", 1_024L);
         }
     }
 
     @Test
     void write_onlyDeletesWhenFull_isTakenAndFrees() {
-        try (StorageEngine engine = engineOf(1_000)) {
-            assertThat(put(engine, "a", 435)).isNull();
-            assertThat(put(engine, "b", 435)).isNull();
+        try (StorageEngine engine = engineOf(1_024)) {
+            assertThat(put(engine, "a", 447)).isNull();
+            assertThat(put(engine, "b", 447)).isNull();
             assertThat(put(engine, "c", 0)).isNotNull();
             assertThat(write(engine, new WriteBatch().delete(KeySpace.RECORDS, bytes("a"))))
                     .isNull();
-            assertThat(put(engine, "c", 435)).isNull();
+            assertThat(put(engine, "c", 447)).isNull();
             assertThat(write(engine, new WriteBatch().deleteRange(KeySpace.RECORDS, bytes(""), bytes("z"))))
                     .isNull();
             assertThat(engine.statistics()).containsEntry("entries", 0L).containsEntry("bytes", 0L);
@@ -74,7 +74,7 @@ class MemoryStorageEngineTest extends StorageEngineContract {
 
     @Test
     void checkpoint_always_isUnsupported() {
-        try (StorageEngine engine = engineOf(1_000)) {
+        try (StorageEngine engine = engineOf(1_024)) {
             assertThatThrownBy(() -> engine.checkpoint(Path.of("none")))
                     .isInstanceOf(UnsupportedOperationException.class)
                     .hasMessageContaining("storage.engine = rocksdb");

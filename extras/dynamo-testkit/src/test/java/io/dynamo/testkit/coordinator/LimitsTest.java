@@ -158,7 +158,7 @@ class LimitsTest {
                     .hasMessageContaining("16 bytes (limits.key)");
             assertThatThrownBy(() -> cluster.text("a").get(""))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("0 bytes");
+                    .hasMessageContaining("is empty");
             assertThatThrownBy(() -> cluster.text("a").put("\ud800", "v", Context.none()))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("surrogate");

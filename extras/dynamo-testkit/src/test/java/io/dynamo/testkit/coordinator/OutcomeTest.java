@@ -12,17 +12,18 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.runtime.SystemRuntime;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -193,7 +194,8 @@ class OutcomeTest {
 
             assertThatThrownBy(() -> store.put("k", "one", Context.none()))
                     .isInstanceOfSatisfying(
-                            QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN))
+                            UnavailableException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN))
                     .hasMessageContaining("interrupted");
             assertThat(Thread.interrupted()).as("the flag").isTrue();
 

@@ -8,7 +8,9 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
@@ -59,7 +61,7 @@ class WriteIdTest {
             for (long millis : new long[] {0, START_MILLIS - 11_000, START_MILLIS + 61_000, START_MILLIS * 1_000}) {
                 Option name = Option.writeId(new WriteId(millis, 7));
                 assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), name))
-                        .isInstanceOf(IllegalArgumentException.class)
+                        .isInstanceOf(WriteIdException.class)
                         .hasMessageContaining("write-id.retention = 10000 ms")
                         .hasMessageContaining("clock.skew-max = 60000 ms");
             }
@@ -73,10 +75,10 @@ class WriteIdTest {
             for (long millis : new long[] {START_MILLIS + 61_000, START_MILLIS * 1_000, Long.MAX_VALUE}) {
                 Option name = Option.retryOf(new WriteId(millis, 7));
                 assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), name))
-                        .isInstanceOf(IllegalArgumentException.class)
+                        .isInstanceOf(WriteIdException.class)
                         .hasMessageContaining("clock.skew-max = 60000 ms");
                 assertThatThrownBy(() -> cluster.text("a").delete("k", Context.none(), name))
-                        .isInstanceOf(IllegalArgumentException.class);
+                        .isInstanceOf(WriteIdException.class);
             }
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(new WriteId(START_MILLIS + 50_000, 7)));
             cluster.time.run(Duration.ofMinutes(3));
@@ -324,7 +326,7 @@ class WriteIdTest {
             for (String node : List.of("a", "d")) {
                 assertThatThrownBy(() -> cluster.text(node).put(key, "one", Context.none(), Option.retryOf(ID)))
                         .as("through " + node)
-                        .isInstanceOf(IllegalArgumentException.class)
+                        .isInstanceOf(WriteIdException.class)
                         .hasMessageContaining("write-id.retention is 10000 ms");
             }
             assertThat(cluster.held("a", key).context().vector()).hasSize(1);
@@ -372,7 +374,7 @@ class WriteIdTest {
         cluster.interrupting(
                 node,
                 () -> assertThatThrownBy(() -> cluster.text(node).put(key, "old", Context.none()))
-                        .isInstanceOfSatisfying(QuorumException.class, e -> {
+                        .isInstanceOfSatisfying(UnavailableException.class, e -> {
                             assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
                             id[0] = e.writeId().orElseThrow();
                         })
@@ -394,7 +396,7 @@ class WriteIdTest {
             cluster.text("a").put(key, "one", Context.none(), Option.retryOf(ID));
 
             assertThatThrownBy(() -> cluster.text("a").put(other, "one", Context.none(), Option.retryOf(ID)))
-                    .isInstanceOf(IllegalArgumentException.class)
+                    .isInstanceOf(WriteIdException.class)
                     .hasMessageContaining(ID.toString())
                     .hasMessageContaining("notes/" + key)
                     .hasMessageContaining("notes/" + other);

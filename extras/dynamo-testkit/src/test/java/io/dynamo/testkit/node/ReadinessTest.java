@@ -8,7 +8,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
-import io.dynamo.api.StorageFailedException;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
@@ -65,7 +65,7 @@ class ReadinessTest {
             cluster.start("b");
 
             assertThatThrownBy(() -> cluster.awaitReady("b", LIMIT.dividedBy(2)))
-                    .isInstanceOf(StorageFailedException.class)
+                    .isInstanceOf(UnavailableException.class)
                     .hasMessageContaining("node b was refused")
                     .hasMessageContaining("may still be in use");
         }

@@ -55,7 +55,7 @@ final class PlantedBugs {
             PlantedBug.named("a retry mints again")
                     .in(
                             "coordinator/Coordinator",
-                            "command.attempt() == WriteCommand.Attempt.ANONYMOUS ? null : replica.remembered(key,"
+                            "command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key,"
                                     + " command.id())",
                             "null")
                     .breaks("I3")
@@ -154,7 +154,7 @@ final class PlantedBugs {
                             "coordinator/ForwardRequest",
                             "mayBeMinted ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;",
                             "Outcome.NOT_APPLIED;")
-                    .in("coordinator/ForwardRequest", "RetryOutcomes.unknownOnFailure(key, mine, result)", "result")
+                    .in("coordinator/ForwardRequest", "RetryOutcomes.unknownOnFailure(mine, result)", "result")
                     .breaks("I8")
                     .foundBy("disks", 4),
             PlantedBug.named("read repair is left out")

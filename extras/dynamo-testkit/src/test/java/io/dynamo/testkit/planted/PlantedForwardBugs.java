@@ -9,7 +9,7 @@ final class PlantedForwardBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("each repeat of a write gets a dot of its own")
-                    .in("coordinator/WriteRequest", "command.attempt() == WriteCommand.Attempt.RETRY_CHECKED", "false")
+                    .in("coordinator/WriteRequest", "command.attempt() == Attempt.RETRY_CHECKED", "false")
                     .breaks("I3")
                     .foundBy("forwarded", 27),
             PlantedBug.named("a late copy of a repeated write is kept")

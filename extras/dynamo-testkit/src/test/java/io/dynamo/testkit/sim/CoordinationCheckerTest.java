@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
-import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest.EarlierAttempt;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,9 +23,9 @@ class CoordinationCheckerTest {
 
     @Test
     void secondNode_notTold_isFound() {
-        ask("a", EarlierAttempt.NONE);
+        ask("a", Attempt.FIRST);
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
-        ask("b", EarlierAttempt.NONE);
+        ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k"))
                 .startsWith("b executed write")
                 .contains("without being told of a");
@@ -31,8 +33,8 @@ class CoordinationCheckerTest {
 
     @Test
     void secondNode_notToldAndFirstToMint_isFound() {
-        ask("a", EarlierAttempt.NONE);
-        ask("b", EarlierAttempt.NONE);
+        ask("a", Attempt.FIRST);
+        ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();
         assertThat(coordinationChecker.executed("a", WRITE, "k")).startsWith("b executed write");
     }
@@ -40,14 +42,14 @@ class CoordinationCheckerTest {
     @Test
     void nodeThatWasAsked_afterAClientsOwnNodeMinted_isFoundIfNotTold() {
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
-        ask("b", EarlierAttempt.AT_RECEIVER);
+        ask("b", Attempt.RETRY);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).startsWith("b executed write");
     }
 
     @Test
     void secondNode_told_mayMint() {
-        ask("a", EarlierAttempt.NONE);
-        ask("b", EarlierAttempt.ELSEWHERE);
+        ask("a", Attempt.FIRST);
+        ask("b", Attempt.RETRY_ELSEWHERE);
         coordinationChecker.looked("b", "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
@@ -55,25 +57,25 @@ class CoordinationCheckerTest {
 
     @Test
     void firstNode_refusedAndToldWhenAskedAgain_mayMint() {
-        ask("a", EarlierAttempt.NONE);
-        ask("b", EarlierAttempt.NONE);
+        ask("a", Attempt.FIRST);
+        ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();
-        ask("a", EarlierAttempt.ELSEWHERE);
+        ask("a", Attempt.RETRY_ELSEWHERE);
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
     }
 
     @Test
     void sameNode_askedTwice_isNoOtherNode() {
-        ask("a", EarlierAttempt.NONE);
-        ask("a", EarlierAttempt.AT_RECEIVER);
+        ask("a", Attempt.FIRST);
+        ask("a", Attempt.RETRY);
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
     }
 
     @Test
     void secondNode_toldAndNotLooking_isFound() {
-        ask("a", EarlierAttempt.NONE);
-        ask("b", EarlierAttempt.ELSEWHERE);
+        ask("a", Attempt.FIRST);
+        ask("b", Attempt.RETRY_ELSEWHERE);
         coordinationChecker.looked("b", "another");
         coordinationChecker.looked("a", "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k"))
@@ -96,9 +98,9 @@ class CoordinationCheckerTest {
 
     @Test
     void firstNode_refused_wasNotAsked() {
-        ask("a", EarlierAttempt.NONE);
+        ask("a", Attempt.FIRST);
         coordinationChecker.answered("a", "asker", 7, refusal());
-        ask("b", EarlierAttempt.NONE);
+        ask("b", Attempt.FIRST);
         coordinationChecker.repeated("a", WRITE, "k");
         coordinationChecker.looked("a", "k");
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
@@ -117,7 +119,7 @@ class CoordinationCheckerTest {
                 0);
     }
 
-    private void ask(String node, EarlierAttempt earlier) {
+    private void ask(String node, Attempt earlier) {
         coordinationChecker.forwarded(
                 "asker",
                 node,
@@ -125,9 +127,8 @@ class CoordinationCheckerTest {
                 new CoordinatePutRequest(
                         "things",
                         new byte[] {1},
-                        new CoordinatePutRequest.Write(WRITE, CausalContext.EMPTY, true, 0, new byte[] {2}, 0),
-                        new CoordinatePutRequest.Quorum(2, 0, 0),
-                        earlier),
+                        new WriteCommand(WRITE, CausalContext.EMPTY, true, 0, new byte[] {2}, Expiry.NEVER, earlier),
+                        new CoordinatePutRequest.Quorum(2, 0, 0)),
                 "k");
     }
 }

@@ -37,11 +37,10 @@ class MissingPrimariesTest {
         QuorumException read = catchThrowableOfType(
                 QuorumException.class, () -> cluster.await(store.get("k", Option.pr(2)), PATIENCE));
 
-        for (QuorumException failure : List.of(write, read)) {
-            assertThat(failure.required()).isEqualTo(2);
-            assertThat(failure.acknowledged()).isEqualTo(1);
-        }
-        assertThat(write).hasMessageStartingWith("put s/k with pw = 2: 1 of 2 needed answers");
+        assertThat(List.of(write.required(), write.acknowledged())).containsExactly(2, 0);
+        assertThat(List.of(read.required(), read.acknowledged())).containsExactly(2, 1);
+        assertThat(write)
+                .hasMessageStartingWith("put s/k with pw = 2 was not begun, as only 1 of its primaries can be reached");
         assertThat(read).hasMessageStartingWith("get s/k with pr = 2: 1 of 2 needed answers");
     }
 

@@ -280,10 +280,10 @@ final class Transcript {
             byte[] value = put.write().value();
             return "coordinate "
                     + (value == null ? "delete " + utf8(put.key()) : "put " + utf8(put.key()) + " = " + utf8(value))
-                    + switch (put.earlier()) {
-                        case NONE -> "";
-                        case AT_RECEIVER -> ", perhaps for the second time";
-                        case ELSEWHERE -> ", which another coordinator may have executed";
+                    + switch (put.write().attempt()) {
+                        case ANONYMOUS, FIRST -> "";
+                        case RETRY -> ", perhaps for the second time";
+                        case RETRY_ELSEWHERE, RETRY_CHECKED -> ", which another coordinator may have executed";
                     };
         }
         if (message instanceof CoordinatePutResponse put) {

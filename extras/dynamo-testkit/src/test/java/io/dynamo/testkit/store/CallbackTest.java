@@ -11,7 +11,7 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.spi.CallbackThreads;
+import io.dynamo.internal.CallbackThreads;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,8 +12,8 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -119,14 +119,14 @@ class CallerErrorTest {
             assertThat(read)
                     .failsWithin(Duration.ZERO)
                     .withThrowableOfType(ExecutionException.class)
-                    .withCauseInstanceOf(StorageFailedException.class)
+                    .withCauseInstanceOf(UnavailableException.class)
                     .withMessageContaining("a full heap");
 
             assertThat(cluster.node("a").health().live()).isFalse();
             assertThat(cluster.node("a").health().problem()).contains("OutOfMemoryError: a full heap");
             assertThatThrownBy(() -> store.get("other", Option.timeout(Duration.ofMillis(10))))
                     .isInstanceOfSatisfying(
-                            StorageFailedException.class,
+                            UnavailableException.class,
                             e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         }
     }

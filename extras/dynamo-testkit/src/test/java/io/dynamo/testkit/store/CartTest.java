@@ -3,6 +3,7 @@ package io.dynamo.testkit.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
@@ -12,7 +13,6 @@ import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
 import io.dynamo.testkit.scripted.TestCluster;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Timeout;
 class CartTest {
 
     // Nothing here is about time: a busy machine may take as long as it likes.
-    private static final Option PATIENT = Option.timeout(Duration.ofMinutes(1));
+    private static final DynamoConfig PATIENT =
+            DynamoConfig.empty().with("request.timeout", "60s").with("write-id.retention", "60s");
     private static final Reconciler<UnionCart> UNION = UnionCart::merge;
     private static final int THREADS = 64;
     private static final int CARTS = 20;
@@ -126,7 +127,7 @@ class CartTest {
     @Test
     @Timeout(300)
     void update_64ThreadsOneNode_nothingLost() throws InterruptedException, ExecutionException {
-        try (LocalCluster cluster = DynamoNode.local(1)) {
+        try (LocalCluster cluster = DynamoNode.local(1, PATIENT)) {
             assertNothingLost(List.of(cluster.node("a").store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER)));
         }
     }
@@ -134,7 +135,7 @@ class CartTest {
     @Test
     @Timeout(300)
     void update_64ThreadsThreeNodes_nothingLost() throws InterruptedException, ExecutionException {
-        try (LocalCluster cluster = DynamoNode.local(3)) {
+        try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
             List<Store<AddWinsCart>> stores = new ArrayList<>();
             cluster.nodes().forEach(node -> stores.add(node.store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER)));
             assertNothingLost(stores);
@@ -149,8 +150,8 @@ class CartTest {
             List<Future<?>> done = new ArrayList<>();
             for (int i = 0; i < adds; i++) {
                 int item = i;
-                done.add(clients.submit(() ->
-                        stores.get(item % stores.size()).update("cart" + item % CARTS, add("sku" + item), PATIENT)));
+                done.add(clients.submit(
+                        () -> stores.get(item % stores.size()).update("cart" + item % CARTS, add("sku" + item))));
             }
             for (Future<?> one : done) {
                 one.get();
@@ -162,7 +163,7 @@ class CartTest {
             int found = 0;
             for (int cart = 0; cart < CARTS; cart++) {
                 Map<String, Integer> items =
-                        store.get("cart" + cart, PATIENT).value().orElseThrow().items();
+                        store.get("cart" + cart).value().orElseThrow().items();
                 assertThat(items.values()).as("nothing added twice").containsOnly(1);
                 found += items.size();
             }

@@ -278,7 +278,7 @@ class SessionTest {
                     .isInstanceOf(InvalidContextException.class);
             assertThatThrownBy(() -> cluster.text("a").keys(Option.session(other)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("option session applies to a single key");
+                    .hasMessageContaining("option session does not apply");
             assertThatThrownBy(() -> cluster.node("a")
                             .store("short", TestCluster.TEXT, io.dynamo.api.Reconciler.<String>siblings())
                             .get(KEY, Option.session(other)))

@@ -2,6 +2,7 @@ package io.dynamo.testkit.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -15,15 +16,12 @@ import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.cart.AddWinsCart;
-import io.dynamo.core.client.UpdateAttempt;
-import io.dynamo.core.versioning.Version;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.spi.WriteWindow;
+import io.dynamo.internal.WriteWindow;
 import io.dynamo.testkit.scripted.TestCluster;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,43 +110,37 @@ class UpdateTest {
                                     Option.r(1)))
                     .isInstanceOfSatisfying(
                             DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
-            assertThat(calls).hasValue(UpdateAttempt.PUTS_MAX);
+            assertThat(calls).hasValue(3);
         }
     }
 
     @Test
     void update_afterUnknown_repeatsTheSameWriteId() {
-        try (TestCluster cluster = TestCluster.of(3)) {
-            for (boolean async : new boolean[] {false, true}) {
-                String key = async ? "async" : "blocking";
-                long from = cluster.time.nowNanos();
-                int sentBefore = cluster.network.sent(PutReplicaRequest.class).size();
-                cluster.network.lose(message -> message.is(PutReplicaResponse.class)
-                        && cluster.time.nowNanos() < from + TestCluster.SECOND.toNanos());
+        for (boolean async : new boolean[] {false, true}) {
+            try (TestCluster cluster = TestCluster.of(3)) {
+                refuseNextWrite(cluster);
                 AtomicInteger calls = new AtomicInteger();
 
-                update(cluster, async, key, old -> {
+                update(cluster, async, "k", old -> {
                     calls.incrementAndGet();
                     return add("pen").apply(old);
                 });
 
                 assertThat(calls).hasValue(1);
-                List<WriteId> ids = cluster.network.sent(PutReplicaRequest.class).stream()
-                        .skip(sentBefore)
-                        .map(sent -> (PutReplicaRequest) sent.message())
-                        // The other key may still be missed by somebody.
-                        .filter(put -> new String(put.key(), StandardCharsets.UTF_8).equals(key))
-                        .flatMap(put -> put.set().versions().stream())
-                        .map(Version::writeId)
-                        .distinct()
-                        .toList();
-                assertThat(ids).hasSize(1);
-                assertThat(cluster.time.nowNanos() - from).isGreaterThan(TestCluster.SECOND.toNanos());
-                assertThat(cluster.held("a", "carts", key).context().vector())
+                assertThat(cluster.node("a").figures().failures())
+                        .as("the first write")
+                        .isOne();
+                assertThat(cluster.held("a", "carts", "k").context().vector())
                         .hasSize(1)
                         .allMatch(dot -> dot.counter() == 1);
             }
         }
+    }
+
+    /** The next write reaches neither other replica, so it fails at once, stored on its coordinator alone. */
+    private static void refuseNextWrite(TestCluster cluster) {
+        AtomicInteger refused = new AtomicInteger();
+        cluster.network.refuse(message -> message.is(PutReplicaRequest.class) && refused.incrementAndGet() <= 2);
     }
 
     private static void update(
@@ -168,21 +160,17 @@ class UpdateTest {
         try (TestCluster cluster = TestCluster.of(3)) {
             carts(cluster, "a").update("k", add("first"), Option.w(3));
             AtomicInteger calls = new AtomicInteger();
-            long[] from = {0};
-
             carts(cluster, "a").update("k", old -> {
                 calls.incrementAndGet();
-                // Between its read and its write, another writes; then its acknowledgements are lost for a while.
+                // Between its read and its write, another node writes.
                 carts(cluster, "b").update("k", add("other"), Option.w(3));
-                from[0] = cluster.time.nowNanos();
-                cluster.network.lose(message -> message.is(PutReplicaResponse.class)
-                        && cluster.time.nowNanos() < from[0] + TestCluster.SECOND.toNanos());
+                refuseNextWrite(cluster);
                 return add("mine").apply(old);
             });
 
-            assertThat(cluster.time.nowNanos() - from[0])
+            assertThat(cluster.node("a").figures().failures())
                     .as("it was unknown, and repeated")
-                    .isGreaterThan(TestCluster.SECOND.toNanos());
+                    .isOne();
             assertThat(calls).hasValue(1);
             assertThat(cluster.held("a", "carts", "k").versions()).hasSize(2);
             assertThat(carts(cluster, "c").get("k").value().orElseThrow().items())
@@ -244,26 +232,72 @@ class UpdateTest {
     }
 
     @Test
-    void update_unknownUntilItsWriteIdIsTooOld_isUnknownAndNamesTheWrite() {
+    void update_thatNeedsASilentReplica_endsAtItsTimeout() {
         for (boolean async : new boolean[] {false, true}) {
-            // The third put comes when the write is older than write-id.retention, and is refused for that.
-            try (TestCluster cluster = TestCluster.of(3, "request.timeout", "5s", "write-id.retention", "9s")) {
-                cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            try (TestCluster cluster = TestCluster.of(3, "request.timeout", "900ms", "quorum.w", "3")) {
+                cluster.network.lose(message -> message.touches("c"));
+                long from = cluster.time.nowNanos();
 
                 assertThatThrownBy(() -> update(cluster, async, "k", add("pen")))
-                        .as("async " + async)
-                        .satisfies(thrown -> {
-                            Throwable known = thrown instanceof DynamoException ? thrown : thrown.getCause();
-                            assertThat(known).isInstanceOfSatisfying(QuorumException.class, unknown -> {
-                                assertThat(unknown.outcome()).isEqualTo(Outcome.UNKNOWN);
-                                assertThat(unknown.writeId()).isPresent();
-                            });
-                        });
-                assertThat(cluster.time.nowNanos())
-                        .as("time of the third put")
-                        .isGreaterThan(TestCluster.SECOND.multipliedBy(10).toNanos());
-                assertThat(cluster.held("b", "carts", "k").versions()).hasSize(1);
+                        .hasMessageContaining("may have been applied");
+
+                assertThat(Duration.ofNanos(cluster.time.nowNanos() - from))
+                        .isBetween(Duration.ofMillis(899), Duration.ofMillis(901));
             }
+        }
+    }
+
+    @Test
+    void update_retriedAfterItsWriteIdHasExpired_saysSoAndChangesNothing() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            Option retry = retryOfFailed(cluster);
+            cluster.network.heal();
+            cluster.time.run(Duration.ofSeconds(11));
+
+            assertThatThrownBy(() -> carts(cluster, "a").update("k", add("pen"), retry))
+                    .isInstanceOfSatisfying(
+                            WriteIdException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+            assertThat(carts(cluster, "b").get("k").value().orElseThrow().items())
+                    .containsEntry("pen", 1);
+        }
+    }
+
+    @Test
+    void update_retriedAfterNotApplied_runsItsFunction_andCountsOnce() {
+        try (TestCluster cluster = TestCluster.of(3, "quorum.r", "1")) {
+            cluster.kill("b", "c");
+            cluster.noticeSilence();
+            Option retry = retryOfFailed(cluster);
+            cluster.start("b");
+            cluster.link();
+
+            carts(cluster, "a").update("k", add("pen"), retry);
+            carts(cluster, "a").update("k", add("pen"), retry);
+
+            assertThat(carts(cluster, "b").get("k").value().orElseThrow().items())
+                    .containsEntry("pen", 1);
+        }
+    }
+
+    private static Option retryOfFailed(TestCluster cluster) {
+        return Option.retryOf(catchThrowableOfType(
+                        DynamoException.class, () -> carts(cluster, "a").update("k", add("pen")))
+                .writeId()
+                .orElseThrow());
+    }
+
+    /** The caller of a failed update calls again, and its function finds the value that only one replica has. */
+    @Test
+    void update_thatChangesNothing_writesIfTheReplicasDisagree() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.is(PutReplicaRequest.class));
+            assertThatThrownBy(() -> cluster.text("a").update("k", old -> Optional.of("one")))
+                    .isInstanceOf(QuorumException.class);
+
+            assertThatThrownBy(() -> cluster.text("a").update("k", old -> Optional.of("one")))
+                    .as("success would promise W copies")
+                    .isInstanceOf(QuorumException.class);
         }
     }
 
@@ -321,7 +355,7 @@ class UpdateTest {
 
             assertThatThrownBy(() -> store.update("k", old -> store.update("k", inner -> Optional.of("inner"))))
                     .isInstanceOf(OverloadedException.class)
-                    .hasMessageContaining("update k");
+                    .hasMessageContaining("update notes/k");
             assertThat(store.update("k", old -> Optional.of("next"))).contains("next");
         }
     }
@@ -333,7 +367,10 @@ class UpdateTest {
             String tooLong = "k".repeat(2000);
 
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> store.async().update(tooLong, old -> Optional.of("x")))
+                assertThatThrownBy(store.async()
+                                .update(tooLong, old -> Optional.of("x"))
+                                .toCompletableFuture()::join)
+                        .cause()
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining("limits.key");
             }

@@ -7,8 +7,8 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,7 +65,8 @@ class WaitTest {
 
             assertThatThrownBy(() -> store.update("k", old -> Optional.of("two"), Option.timeout(LIMIT)))
                     .isInstanceOfSatisfying(
-                            QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+                            UnavailableException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         }
     }
 
@@ -78,7 +79,7 @@ class WaitTest {
                 cluster.interrupting(
                         "a",
                         () -> assertThatThrownBy(() -> cluster.text("a").get(key))
-                                .isInstanceOf(QuorumException.class));
+                                .isInstanceOf(UnavailableException.class));
             }
 
             assertThatThrownBy(() -> cluster.text("a").get("k")).isInstanceOf(OverloadedException.class);
@@ -88,11 +89,11 @@ class WaitTest {
         }
     }
 
-    private static QuorumException assertEnds(TestCluster cluster, Outcome outcome, ThrowingCallable call) {
+    private static UnavailableException assertEnds(TestCluster cluster, Outcome outcome, ThrowingCallable call) {
         long before = cluster.time.nowNanos();
-        QuorumException[] thrown = {null};
+        UnavailableException[] thrown = {null};
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(QuorumException.class, e -> thrown[0] = e)
+                .isInstanceOfSatisfying(UnavailableException.class, e -> thrown[0] = e)
                 .hasMessageContaining("no result, even after the timeout");
         assertThat(thrown[0].outcome()).isEqualTo(outcome);
         assertThat(Duration.ofNanos(cluster.time.nowNanos() - before))

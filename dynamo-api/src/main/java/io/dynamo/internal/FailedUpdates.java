@@ -1,0 +1,40 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.WriteId;
+import io.dynamo.spi.ByteStore.Write;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the writes of the last failed updates of a node or client, so that they can be retried. Thread: any. */
+final class FailedUpdates {
+    private static final long BYTES_MAX = 8 << 20;
+    private static final long ENTRY_BYTES = 512;
+
+    private final Map<WriteId, Failed> byId = new LinkedHashMap<>();
+    private long bytes;
+
+    /** A failed update; its write is null if it was certainly not applied. */
+    record Failed(String store, String key, @Nullable Write write) {
+        long bytes() {
+            return ENTRY_BYTES + key.length() + (write == null || write.value() == null ? 0 : write.value().length);
+        }
+    }
+
+    synchronized void add(WriteId id, String store, String key, @Nullable Write write) {
+        Failed failed = new Failed(store, key, write);
+        Failed before = byId.put(id, failed);
+        bytes += failed.bytes() - (before == null ? 0 : before.bytes());
+        for (Iterator<Failed> oldest = byId.values().iterator();
+                bytes > BYTES_MAX && byId.size() > 1;
+                oldest.remove()) {
+            bytes -= oldest.next().bytes();
+        }
+    }
+
+    synchronized @Nullable Failed find(WriteId id, String store, String key) {
+        Failed failed = byId.get(id);
+        return failed != null && failed.store().equals(store) && failed.key().equals(key) ? failed : null;
+    }
+}

@@ -1,0 +1,48 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
+import java.util.concurrent.CompletionException;
+
+/** Unwraps and restates the failures of operations. */
+public final class Failures {
+    private Failures() {}
+
+    /** Returns the failure itself, without the wrappers of futures. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Returns a failure as one that can be thrown; throws it at once if it is an error. */
+    static RuntimeException unchecked(Throwable failure) {
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        return failure instanceof RuntimeException runtime ? runtime : new CompletionException(failure);
+    }
+
+    /** Restates the failure of one attempt, given that this or an earlier attempt of the write may have been applied. */
+    public static DynamoException asUnknown(WriteId id, DynamoException failure) {
+        if (failure.outcome() == Outcome.UNKNOWN && failure.writeId().isPresent()) {
+            return failure;
+        }
+        if (failure instanceof QuorumException quorum) {
+            return new QuorumException(
+                    quorum.operation(),
+                    Outcome.UNKNOWN,
+                    quorum.required(),
+                    quorum.acknowledged(),
+                    quorum.replicas(),
+                    id);
+        }
+        String message = String.valueOf(failure.getMessage());
+        return failure instanceof WriteIdException
+                ? new WriteIdException(message, Outcome.UNKNOWN, id)
+                : new UnavailableException(message, Outcome.UNKNOWN, id, failure);
+    }
+}

@@ -1,0 +1,239 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.RequestOptions;
+import io.dynamo.spi.RequestOptions.Verb;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a store, from its first request to its result, within one deadline. Used by one thread at a time.
+ *
+ * <p>One rule gives every failure its outcome: while a write may have been applied, each failure is UNKNOWN and names that
+ * write.
+ */
+class Operation<R> {
+    final Stores stores;
+    final ByteStore bytes;
+    final String store;
+    final String key;
+    final RequestOptions options;
+    final long timeoutNanos;
+
+    /** The write that may have been applied, by this operation or by the one that it retries. */
+    @Nullable
+    WriteId unconfirmed;
+
+    private final Verb verb;
+    private final long startNanos;
+    private boolean isAsync;
+
+    /** Checks key and options; nothing is sent yet. The key of a listing is empty. */
+    Operation(Stores stores, ByteStore bytes, String store, Verb verb, String key, RequestOptions options) {
+        this.stores = stores;
+        this.bytes = bytes;
+        this.store = store;
+        this.verb = verb;
+        this.key = key;
+        this.options = options;
+        this.timeoutNanos = bytes.timeoutNanos(options, verb != Verb.GET && verb != Verb.KEYS);
+        this.startNanos = stores.runtime.nanoTime();
+        this.unconfirmed =
+                options.id() != null && options.id().repeated() ? options.id().id() : null;
+        if (verb != Verb.KEYS) {
+            checkKey();
+        }
+    }
+
+    private void checkKey() {
+        // UTF-8 replaces half a surrogate pair by '?', so that two different keys would become one.
+        boolean isText = true;
+        for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {
+            isText &= Character.getType(key.codePointAt(i)) != Character.SURROGATE;
+        }
+        if (key.isEmpty() || !isText) {
+            throw new IllegalArgumentException(
+                    "a key of store " + store + " " + (isText ? "is empty" : "has half a surrogate pair")
+                            + "; allowed: text of at least 1 byte as UTF-8");
+        }
+    }
+
+    /** Runs the steps on the caller's thread. */
+    final R call(Supplier<Step<R>> first) {
+        enter();
+        Step<R> step;
+        try {
+            step = first.get();
+            while (step instanceof Step.Await<?, R> await) {
+                step = block(await);
+            }
+        } catch (Throwable e) {
+            throw Failures.unchecked(leave(e));
+        }
+        leave();
+        return ((Step.Done<R>) step).result();
+    }
+
+    private <T> Step<R> block(Step.Await<T, R> await) {
+        T answer;
+        try {
+            answer = stores.runtime.await(await.request(), CallerTimeout.beyond(leftNanos()));
+        } catch (InterruptedException | TimeoutException e) {
+            await.request().cancel(false);
+            throw new UnavailableException(this
+                    + (e instanceof InterruptedException
+                            ? ": the calling thread was interrupted"
+                            : ": no result, even after the timeout"));
+        } catch (DynamoException e) {
+            // It was made on another thread, so its own stack trace does not show the caller.
+            e.addSuppressed(new Exception("called here: " + this));
+            return await.otherwise().apply(e);
+        }
+        return await.then().apply(answer);
+    }
+
+    /** Runs the first step on the caller's thread, and the others on an executor. */
+    final CompletableFuture<R> start(Supplier<Step<R>> first, Executor executor) {
+        isAsync = true;
+        if (executor instanceof CallbackThreads threads && !threads.mayBegin()) {
+            throw restated(overloaded(CallbackThreads.REFUSAL));
+        }
+        enter();
+        CompletableFuture<R> result = new CompletableFuture<>();
+        advance(first, executor, result);
+        return result;
+    }
+
+    private void advance(Supplier<Step<R>> next, Executor executor, CompletableFuture<R> result) {
+        Step<R> step;
+        try {
+            step = next.get();
+        } catch (Throwable e) {
+            result.completeExceptionally(leave(e));
+            return;
+        }
+        if (step instanceof Step.Await<?, R> await) {
+            resume(await, executor, result);
+        } else {
+            // Before the application's callbacks run, so that a callback can begin the next operation.
+            leave();
+            result.complete(((Step.Done<R>) step).result());
+        }
+    }
+
+    private <T> void resume(Step.Await<T, R> await, Executor executor, CompletableFuture<R> result) {
+        // A refusal stays on the caller's thread, so that refusals slow the caller down.
+        var unused = await.request()
+                .whenCompleteAsync(
+                        (answer, failure) -> advance(() -> await.next(answer, failure), executor, result),
+                        await.request().isCompletedExceptionally() ? Runnable::run : executor);
+    }
+
+    private void enter() {
+        stores.limit.stack().check();
+        if (!stores.limit.enter()) {
+            throw restated(overloaded(stores.limit.refusal()));
+        }
+    }
+
+    private void leave() {
+        unconfirmed = null;
+        stores.limit.leave();
+        ended(null);
+    }
+
+    private Throwable leave(Throwable thrown) {
+        stores.limit.leave();
+        Throwable failure = thrown instanceof DynamoException known ? restated(known) : thrown;
+        ended(failure);
+        return failure;
+    }
+
+    private DynamoException restated(DynamoException failure) {
+        return unconfirmed == null ? failure : Failures.asUnknown(unconfirmed, failure);
+    }
+
+    /** Runs once for an operation that has begun. */
+    void ended(@Nullable Throwable failure) {}
+
+    final boolean isAsync() {
+        return isAsync;
+    }
+
+    final long leftNanos() {
+        return timeoutNanos - (stores.runtime.nanoTime() - startNanos);
+    }
+
+    final OverloadedException overloaded(String reason) {
+        return new OverloadedException(this + ": " + reason, OperationLimit.RETRY_AFTER);
+    }
+
+    /** Returns a put or a delete with the id and the expiry that the options give it. */
+    final Write named(byte @Nullable [] value, Context seen) {
+        Option.Id given = options.id();
+        return given == null
+                ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS)
+                : new Write(
+                        value,
+                        seen,
+                        options.expiry(),
+                        given.id(),
+                        given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST);
+    }
+
+    /** Sends a write. A new asynchronous one must find room in the window. */
+    final Step<R> send(
+            Write write,
+            long leftNanos,
+            Function<WriteResult, Step<R>> then,
+            Function<DynamoException, Step<R>> otherwise) {
+        boolean isRetry = write.attempt().isRetry();
+        unconfirmed = write.id();
+        CompletableFuture<WriteResult> sent = isAsync && !isRetry
+                ? stores.window.send(
+                        leftNanos,
+                        left -> bytes.write(key, write, options, left),
+                        () -> overloaded(WriteWindow.REFUSAL))
+                : attempt(() -> bytes.write(key, write, options, leftNanos));
+        return new Step.Await<>(sent, then, failure -> {
+            if (!isRetry && failure.outcome() == Outcome.NOT_APPLIED) {
+                unconfirmed = null;
+            }
+            return otherwise.apply(failure);
+        });
+    }
+
+    /** Sends a write once, and ends with its result. */
+    static Step<WriteResult> sendOnce(Operation<WriteResult> operation, Write write, long leftNanos) {
+        return operation.send(write, leftNanos, Step.Done::new, failure -> {
+            throw failure;
+        });
+    }
+
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> request) {
+        try {
+            return request.get();
+        } catch (DynamoException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public final String toString() {
+        return verb + " " + store + (key.isEmpty() ? "" : "/" + key);
+    }
+}

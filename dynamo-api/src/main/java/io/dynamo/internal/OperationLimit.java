@@ -1,0 +1,96 @@
+package io.dynamo.internal;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the operations in flight on a node or client, and by that everything that they queue in it.
+ *
+ * <p>Thread: any.
+ */
+public final class OperationLimit {
+
+    /** After which time a rejected caller should try again. */
+    public static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    private final int operationsMax;
+    private final String setting;
+    private final Runnable shed;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final StackReserve stack = new StackReserve();
+
+    /**
+     * Creates a limit with no operation in flight.
+     *
+     * @param operationsMax the number of operations allowed
+     * @param setting the name of the setting that holds this number
+     * @param shed called for each rejected operation
+     */
+    public OperationLimit(int operationsMax, String setting, Runnable shed) {
+        this.setting = setting;
+        this.operationsMax = operationsMax;
+        this.shed = shed;
+    }
+
+    /**
+     * Returns the reserve of stack that a caller needs, as its thread runs tasks of the node.
+     *
+     * @return the reserve
+     */
+    public StackReserve stack() {
+        return stack;
+    }
+
+    /**
+     * Starts an operation if there is room; {@link #leave} must follow.
+     *
+     * @return false if the operation is rejected
+     */
+    public boolean enter() {
+        int now = inFlight.get();
+        // Do not increment and undo: that would reject others while there is room.
+        while (now < operationsMax) {
+            if (inFlight.compareAndSet(now, now + 1)) {
+                return true;
+            }
+            now = inFlight.get();
+        }
+        shed.run();
+        return false;
+    }
+
+    /** Ends an operation. */
+    public void leave() {
+        inFlight.decrementAndGet();
+    }
+
+    /**
+     * Counts work that goes on after its caller has given up, even above the limit. Otherwise a caller that retries
+     * again and again could pile it up.
+     *
+     * @param work the unfinished work
+     */
+    public void keepUntil(CompletionStage<?> work) {
+        inFlight.incrementAndGet();
+        var unused = work.whenComplete((done, failure) -> leave());
+    }
+
+    /**
+     * Returns the number of operations in flight.
+     *
+     * @return the number
+     */
+    public int inFlight() {
+        return inFlight.get();
+    }
+
+    /**
+     * Returns the reason for a rejection.
+     *
+     * @return the limit that was reached
+     */
+    public String refusal() {
+        return operationsMax + " operations are in flight already (" + setting + "): retry later";
+    }
+}

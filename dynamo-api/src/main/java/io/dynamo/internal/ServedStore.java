@@ -1,0 +1,42 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.WriteResult;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.RequestOptions;
+import io.dynamo.spi.RequestOptions.Verb;
+import java.util.concurrent.CompletableFuture;
+
+/** Admits the requests of remote clients like the node's own operations, and answers them off the node's threads. */
+record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteStore {
+
+    @Override
+    public boolean isLastWriteWins() {
+        return bytes.isLastWriteWins();
+    }
+
+    @Override
+    public long timeoutNanos(RequestOptions options, boolean isWrite) {
+        return bytes.timeoutNanos(options, isWrite);
+    }
+
+    @Override
+    public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+        Operation<Siblings> get = new Operation<>(stores, bytes, name, Verb.GET, key, options);
+        return get.start(
+                () -> Step.await(bytes.get(key, options, leftNanos), Step.Done::new), stores.runtime.answers());
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+        Verb verb = write.value() == null ? Verb.DELETE : Verb.PUT;
+        Operation<WriteResult> put = new Operation<>(stores, bytes, name, verb, key, options);
+        return put.start(() -> Operation.sendOnce(put, write, leftNanos), stores.runtime.answers());
+    }
+
+    @Override
+    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
+        Operation<KeyPage> keys = new Operation<>(stores, bytes, name, Verb.KEYS, "", options);
+        return keys.start(
+                () -> Step.await(bytes.keys(page, options, leftNanos), Step.Done::new), stores.runtime.answers());
+    }
+}

@@ -1,0 +1,94 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.NodeRuntime;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+
+/** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
+public final class Stores {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    // 2^64 divided by the golden ratio: successive values look random and do not repeat (Weyl sequence).
+    private static final long STEP = 0x9E3779B97F4A7C15L;
+
+    final NodeRuntime runtime;
+    final OperationLimit limit;
+    final WriteWindow window;
+    final FailedUpdates failedUpdates = new FailedUpdates();
+
+    private final LongSupplier clusterMillis;
+    private final Function<String, ByteStore> byName;
+    private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
+    private final AtomicLong ids;
+    private final RandomGenerator actors;
+
+    /**
+     * Creates the stores.
+     *
+     * @param clusterMillis the wall clock of the cluster, for write ids
+     * @param byName opens a store as bytes
+     */
+    public Stores(
+            NodeRuntime runtime, OperationLimit limit, LongSupplier clusterMillis, Function<String, ByteStore> byName) {
+        this.runtime = runtime;
+        this.limit = limit;
+        this.clusterMillis = clusterMillis;
+        this.byName = byName;
+        this.window = new WriteWindow(runtime::nanoTime, runtime.answers());
+        this.ids = new AtomicLong(runtime.random("write-ids").nextLong());
+        this.actors = runtime.random("actors");
+    }
+
+    /** See {@link io.dynamo.api.Dynamo#store}. */
+    @SuppressWarnings("unchecked") // the same codec object has the same type
+    public <V> Store<V> open(String name, Codec<V> codec, Reconciler<V> reconciler) {
+        checkName(Objects.requireNonNull(name, "name"));
+        Objects.requireNonNull(codec, "codec");
+        Objects.requireNonNull(reconciler, "reconciler");
+        TypedStore<?> store = opened.computeIfAbsent(name, ignored -> {
+            ByteStore bytes = byName.apply(name);
+            if (bytes.isLastWriteWins() && reconciler != Reconciler.<V>lastWriteWins()) {
+                throw new IllegalArgumentException(
+                        "stores." + name + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()");
+            }
+            return new TypedStore<>(this, bytes, name, codec, reconciler);
+        });
+        if (store.codec != codec || store.reconciler != reconciler) {
+            throw new IllegalStateException("store " + name
+                    + " is open with another codec or reconciler; keep them in constants and pass the same objects");
+        }
+        return (Store<V>) store;
+    }
+
+    /** Opens a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
+    public ByteStore serve(String name) {
+        checkName(name);
+        return new ServedStore(this, byName.apply(name), name);
+    }
+
+    /** Throws if a store cannot have this name. */
+    public static void checkName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "store '" + name + "'; a name has 1 to 64 letters, digits, dashes or underscores");
+        }
+    }
+
+    public WriteId newWriteId() {
+        return new WriteId(clusterMillis.getAsLong(), ids.addAndGet(STEP));
+    }
+
+    synchronized long newActor() {
+        return actors.nextLong();
+    }
+}

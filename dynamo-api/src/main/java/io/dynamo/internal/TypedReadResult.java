@@ -1,0 +1,124 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.ConflictException;
+import io.dynamo.api.Context;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Trace;
+import io.dynamo.api.ValueException;
+import io.dynamo.spi.ByteStore.Sibling;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.Expiry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the decoded values of a read, and merges siblings on demand (Dynamo §4.4). */
+final class TypedReadResult<V> implements ReadResult<V> {
+    private final TypedStore<V> store;
+    private final String key;
+    private final Siblings read;
+    private final List<V> values;
+
+    TypedReadResult(TypedStore<V> store, String key, Siblings read) {
+        this.store = store;
+        this.key = key;
+        this.read = read;
+        List<V> decoded = new ArrayList<>(read.values().size());
+        for (Sibling sibling : read.values()) {
+            try {
+                decoded.add(
+                        Objects.requireNonNull(store.codec.decode(sibling.value()), "a codec must not return null"));
+            } catch (Throwable e) {
+                throw failed("the codec of store " + store.name + " cannot read the value of", e);
+            }
+        }
+        this.values = Collections.unmodifiableList(decoded);
+    }
+
+    /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
+    private ValueException failed(String what, Throwable cause) {
+        List<byte[]> stored = read.values().stream().map(Sibling::value).toList();
+        return new ValueException(what + " key " + key, cause, read.context(), stored);
+    }
+
+    @Override
+    public Optional<V> value() {
+        if (values.size() <= 1 || store.reconciler == Reconciler.<V>lastWriteWins()) {
+            return values.isEmpty() ? Optional.empty() : Optional.of(values.get(read.latest()));
+        }
+        if (store.reconciler == Reconciler.<V>siblings()) {
+            throw new ConflictException(
+                    store.name + "/" + key + " has " + values.size()
+                            + " concurrent values: choose from siblings() and put the result",
+                    values);
+        }
+        V merged = values.get(0);
+        for (V value : values.subList(1, values.size())) {
+            try {
+                merged = Objects.requireNonNull(
+                        store.reconciler.merge(merged, value), "a reconciler must not return null");
+            } catch (Throwable e) {
+                throw failed("the reconciler of store " + store.name + " failed on", e);
+            }
+        }
+        return Optional.of(merged);
+    }
+
+    /** Returns when the merged value expires; null if there is no value. */
+    @Nullable
+    Expiry expiry() {
+        List<Sibling> merged = store.reconciler == Reconciler.<V>lastWriteWins() && !values.isEmpty()
+                ? List.of(read.values().get(read.latest()))
+                : read.values();
+        long endMillis = 0;
+        for (Sibling sibling : merged) {
+            if (sibling.expiresAtMillis() == 0) {
+                return Expiry.NEVER;
+            }
+            endMillis = Math.max(endMillis, sibling.expiresAtMillis());
+        }
+        return endMillis == 0 ? null : new Expiry(0, endMillis);
+    }
+
+    @Override
+    public Optional<Instant> expiresAt() {
+        return Optional.ofNullable(expiry())
+                .filter(end -> end != Expiry.NEVER)
+                .map(end -> Instant.ofEpochMilli(end.atMillis()));
+    }
+
+    @Override
+    public List<V> siblings() {
+        return values;
+    }
+
+    @Override
+    public Context context() {
+        return read.context();
+    }
+
+    @Override
+    public List<String> answered() {
+        return Collections.unmodifiableList(read.answered());
+    }
+
+    @Override
+    public boolean sessionExpired() {
+        return read.sessionExpired();
+    }
+
+    @Override
+    public Trace trace() {
+        return read.trace();
+    }
+
+    @Override
+    public String toString() {
+        return store.name + "/" + key + "=" + values;
+    }
+}

@@ -1,0 +1,238 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteResult;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.KeyPage;
+import io.dynamo.spi.RequestOptions;
+import io.dynamo.spi.RequestOptions.Verb;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Store} and its asynchronous view on a {@link ByteStore}. Thread: any. */
+final class TypedStore<V> implements Store<V> {
+    private static final byte[] FIRST_PAGE = {};
+
+    final Stores stores;
+    final ByteStore bytes;
+    final String name;
+    final Codec<V> codec;
+    final Reconciler<V> reconciler;
+    final UpdateQueue queue = new UpdateQueue();
+    private final AsyncStore<V> async = new Async();
+
+    TypedStore(Stores stores, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
+        this.stores = stores;
+        this.bytes = bytes;
+        this.name = name;
+        this.codec = codec;
+        this.reconciler = reconciler;
+    }
+
+    /** An operation with its first step, ready to run in either way. */
+    private record Call<R>(Operation<R> operation, Supplier<Step<R>> first) {
+        R block() {
+            return operation.call(first);
+        }
+    }
+
+    @Override
+    public ReadResult<V> get(String key, Option... options) {
+        return read(required(key, options), options).block();
+    }
+
+    @Override
+    public WriteResult put(String key, V value, Option... options) {
+        return replace(required(key, options), Objects.requireNonNull(value, "value"), options)
+                .block();
+    }
+
+    @Override
+    public WriteResult put(String key, V value, Context context, Option... options) {
+        return write(required(key, context, options), Objects.requireNonNull(value, "value"), context, options)
+                .block();
+    }
+
+    @Override
+    public WriteResult delete(String key, Option... options) {
+        return replace(required(key, options), null, options).block();
+    }
+
+    @Override
+    public WriteResult delete(String key, Context context, Option... options) {
+        return write(required(key, context, options), null, context, options).block();
+    }
+
+    @Override
+    public Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
+        return change(required(key, options), Objects.requireNonNull(change, "change"), options)
+                .block();
+    }
+
+    /** Each page is an operation of its own, as the caller may read on late or never. */
+    @Override
+    public Stream<String> keys(Option... options) {
+        required("", options);
+        RequestOptions given = RequestOptions.of(Verb.KEYS, options);
+        Spliterator<List<String>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.NONNULL) {
+            private @Nullable KeyPage last;
+
+            @Override
+            public boolean tryAdvance(Consumer<? super List<String>> action) {
+                if (last != null && last.next().length == 0) {
+                    return false;
+                }
+                byte[] start = last == null ? FIRST_PAGE : last.next();
+                Operation<KeyPage> page = new Operation<>(stores, bytes, name, Verb.KEYS, "", given);
+                last = page.call(() -> Step.await(bytes.keys(start, given, page.timeoutNanos), Step.Done::new));
+                action.accept(last.keys());
+                return true;
+            }
+        };
+        return StreamSupport.stream(pages, false).flatMap(List::stream);
+    }
+
+    @Override
+    public AsyncStore<V> async() {
+        return async;
+    }
+
+    private <R> Operation<R> operation(Verb verb, String key, Option... options) {
+        return new Operation<>(stores, bytes, name, verb, key, RequestOptions.of(verb, options));
+    }
+
+    private Call<ReadResult<V>> read(String key, Option... options) {
+        Operation<ReadResult<V>> get = operation(Verb.GET, key, options);
+        return new Call<>(
+                get,
+                () -> Step.await(
+                        bytes.get(key, get.options, get.timeoutNanos),
+                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read))));
+    }
+
+    private Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
+        Operation<WriteResult> write = operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
+        byte[] encoded = value == null ? null : encode(value);
+        return new Call<>(write, () -> Operation.sendOnce(write, write.named(encoded, context), write.timeoutNanos));
+    }
+
+    /** Does not decode what it replaces, so it also replaces a value that cannot be read. */
+    private Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
+        Verb verb = value == null ? Verb.REMOVE : Verb.REPLACE;
+        QueuedOperation<WriteResult> replace = new QueuedOperation<>(this, verb, key, RequestOptions.of(verb, options));
+        byte[] encoded = value == null ? null : encode(value);
+        return new Call<>(
+                replace,
+                () -> replace.inTurn(() -> Step.await(
+                        bytes.get(key, replace.options, replace.timeForRequest()),
+                        read -> Operation.sendOnce(
+                                replace, replace.named(encoded, read.context()), replace.timeForRequest()))));
+    }
+
+    private Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {
+        Update<V> update = new Update<>(this, key, change, RequestOptions.of(Verb.UPDATE, options));
+        return new Call<>(update, update::first);
+    }
+
+    private Call<List<String>> list(Option... options) {
+        Operation<List<String>> list = operation(Verb.KEYS, "", options);
+        return new Call<>(list, () -> listFrom(FIRST_PAGE, list, new ArrayList<>()));
+    }
+
+    private Step<List<String>> listFrom(byte[] start, Operation<?> list, List<String> all) {
+        return Step.await(bytes.keys(start, list.options, list.timeoutNanos), page -> {
+            all.addAll(page.keys());
+            return page.next().length == 0 ? new Step.Done<>(all) : listFrom(page.next(), list, all);
+        });
+    }
+
+    byte[] encode(V value) {
+        return Objects.requireNonNull(codec.encode(value), "a codec must not return null");
+    }
+
+    private static String required(String key, Context context, Option... options) {
+        Objects.requireNonNull(context, "context");
+        return required(key, options);
+    }
+
+    private static String required(String key, Option... options) {
+        for (Option option : Objects.requireNonNull(options, "options")) {
+            Objects.requireNonNull(option, "options");
+        }
+        return Objects.requireNonNull(key, "key");
+    }
+
+    private final class Async implements AsyncStore<V> {
+        @Override
+        public CompletionStage<ReadResult<V>> get(String key, Option... options) {
+            required(key, options);
+            return start(() -> read(key, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> put(String key, V value, Option... options) {
+            required(key, options);
+            Objects.requireNonNull(value, "value");
+            return start(() -> replace(key, value, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> put(String key, V value, Context context, Option... options) {
+            required(key, context, options);
+            Objects.requireNonNull(value, "value");
+            return start(() -> write(key, value, context, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> delete(String key, Option... options) {
+            required(key, options);
+            return start(() -> replace(key, null, options));
+        }
+
+        @Override
+        public CompletionStage<WriteResult> delete(String key, Context context, Option... options) {
+            required(key, context, options);
+            return start(() -> write(key, null, context, options));
+        }
+
+        @Override
+        public CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options) {
+            required(key, options);
+            Objects.requireNonNull(change, "change");
+            return start(() -> change(key, change, options));
+        }
+
+        @Override
+        public CompletionStage<List<String>> keys(Option... options) {
+            required("", options);
+            return start(() -> list(options));
+        }
+
+        private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {
+            try {
+                Call<R> call = prepare.get();
+                return call.operation().start(call.first(), stores.runtime.callbacks());
+            } catch (RuntimeException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.CrdtValue;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
+import io.dynamo.internal.UpdateQueue.Stamp;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.Expiry;
+import io.dynamo.spi.RequestOptions;
+import io.dynamo.spi.RequestOptions.Verb;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a key, changes its merged value, and writes it, so that the change counts once; see the package. */
+final class Update<V> extends QueuedOperation<Optional<V>> {
+    private static final int TRIES_MAX = 3;
+
+    private final TypedStore<V> typed;
+    private final UnaryOperator<Optional<V>> change;
+    private int tries;
+    /** The last write that was sent, and the stamp of its value. */
+    private @Nullable Write write;
+
+    private @Nullable Stamp stamp;
+
+    Update(TypedStore<V> typed, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
+        super(typed, Verb.UPDATE, key, options);
+        this.typed = typed;
+        this.change = change;
+    }
+
+    Step<Optional<V>> first() {
+        return inTurn(() -> unconfirmed == null ? read() : retry(unconfirmed));
+    }
+
+    /** Never runs the function after a write that may have been applied: two values must not share one id. */
+    private Step<Optional<V>> retry(WriteId id) {
+        FailedUpdates.Failed failed = stores.failedUpdates.find(id, store, key);
+        if (failed == null) {
+            throw new WriteIdException(
+                    this + ": write id " + id
+                            + " names no recent update of this key through this node or client, so it is"
+                            + " not known whether it was applied; nothing was changed now: read the key",
+                    Outcome.UNKNOWN,
+                    id);
+        }
+
+        Write first = failed.write();
+        if (first == null) {
+            unconfirmed = null;
+            return read();
+        }
+        return write(first.again(), Optional.ofNullable(first.value()).map(typed.codec::decode));
+    }
+
+    private Step<Optional<V>> read() {
+        return new Step.Await<>(bytes.get(key, options, timeForRequest()), this::apply, failure -> {
+            if (!isWorthAnotherTry(failure)) {
+                throw failure;
+            }
+            return read();
+        });
+    }
+
+    private Step<Optional<V>> apply(Siblings siblings) {
+        TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
+        Optional<V> changed = Objects.requireNonNull(change.apply(read.value()), "the function must not return null")
+                .map(this::stamped);
+        byte[] value = changed.map(typed::encode).orElse(null);
+        if (isUnchanged(siblings, value)) {
+            return new Step.Done<>(changed);
+        }
+        Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
+        return write(new Write(value, siblings.context(), expiry, stores.newWriteId(), Attempt.FIRST), changed);
+    }
+
+    /** If the replicas disagree, the value may be the remains of a failed write, which too few of them have. */
+    private boolean isUnchanged(Siblings read, byte @Nullable [] value) {
+        boolean isEqual = value == null
+                ? read.values().isEmpty()
+                : read.values().size() == 1
+                        && options.expiry() == null
+                        && Arrays.equals(value, read.values().get(0).value());
+        return isEqual && read.isConverged();
+    }
+
+    /** Gives the pending changes of a CRDT value their dot. */
+    @SuppressWarnings("unchecked") // stamp returns the type it is declared on
+    private V stamped(V changed) {
+        stamp = null;
+        if (!(changed instanceof CrdtValue<?> value) || !value.hasPendingChanges()) {
+            return changed;
+        }
+        Stamp last = typed.queue.lastStamp(key);
+        stamp = last != null && value.knows(last.actor())
+                ? new Stamp(last.actor(), last.counter() + 1)
+                : new Stamp(stores.newActor(), 1);
+        return (V) value.stamp(stamp.actor(), stamp.counter());
+    }
+
+    private Step<Optional<V>> write(Write next, Optional<V> changed) {
+        long leftNanos = timeForRequest();
+        write = next;
+        return send(next, leftNanos, result -> new Step.Done<>(changed), failure -> {
+            if (unconfirmed == null) {
+                write = null;
+            }
+            if (!isWorthAnotherTry(failure)) {
+                throw failure;
+            }
+            return unconfirmed == null ? read() : write(next.again(), changed);
+        });
+    }
+
+    private boolean isWorthAnotherTry(DynamoException failure) {
+        boolean mayPass = failure instanceof QuorumException
+                || failure instanceof OverloadedException
+                || failure instanceof UnavailableException;
+        return mayPass && ++tries < TRIES_MAX && hasTime();
+    }
+
+    @Override
+    void ended(@Nullable Throwable failure) {
+        // The counters of an actor have no gap: a stamp that was not sent is used again, and one in doubt ends its
+        // actor.
+        if (write != null && stamp != null) {
+            typed.queue.stamped(key, failure == null ? stamp : null);
+        }
+        if (write != null && options.id() != null) {
+            stores.failedUpdates.add(options.id().id(), store, key, write);
+        }
+        // A retry that has failed before it could send anything knows no more than its first attempt.
+        if (failure instanceof DynamoException known && (write != null || unconfirmed == null)) {
+            known.writeId().ifPresent(id -> stores.failedUpdates.add(id, store, key, write));
+        }
+        super.ended(failure);
+    }
+}

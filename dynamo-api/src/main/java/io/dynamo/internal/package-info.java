@@ -1,0 +1,23 @@
+/**
+ * Holds what an embedded node and a remote client share. Not for applications or plug-ins: it changes without notice.
+ *
+ * <p>{@link io.dynamo.internal.Stores} puts codecs, merging, deadlines and {@code update} on top of a
+ * {@link io.dynamo.spi.ByteStore}. The application's code runs on its own thread in blocking calls, and on callback
+ * threads in asynchronous ones; never on a thread of the node or of the network.
+ *
+ * <pre>{@code
+ * update(key, change), all within one timeout
+ *
+ *   WAITING ---- its turn: one update of a key runs at a time --> READING
+ *     \--------- three quarters of the timeout have passed ----> FAILED
+ *   READING ---- get, apply the change to the merged value -----> WRITING
+ *     \--------- nothing to change or to merge ----------------> DONE
+ *   WRITING ---- put succeeds ----------------------------------> DONE
+ *     +-> WRITING: outcome UNKNOWN: send the same write again
+ *     +-> READING: NOT_APPLIED, too few replicas or overload: start again; three tries in all
+ * }</pre>
+ */
+@NullMarked
+package io.dynamo.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,152 @@
+package io.dynamo.spi;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Trace;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the keys of one store as bytes. An embedded node and a remote client each implement it; codecs,
+ * merging and {@code update} are written once, on top of it.
+ *
+ * <p>Thread: any; no method blocks. Futures may complete on a thread of the node or of the network, which must not be
+ * blocked. A caller that stops waiting cancels the future.
+ *
+ * <p>Errors: those of {@link io.dynamo.api.Store}, thrown or through the future.
+ */
+public interface ByteStore {
+
+    /**
+     * Returns whether the mode of the store is {@code lww}.
+     *
+     * @return true if a read returns one value at most
+     */
+    boolean isLastWriteWins();
+
+    /**
+     * Returns how long an operation may take.
+     *
+     * @param options the options of the operation
+     * @param isWrite whether the operation writes
+     * @return the timeout in nanoseconds
+     */
+    long timeoutNanos(RequestOptions options, boolean isWrite);
+
+    /**
+     * Reads a key.
+     *
+     * @param key the key
+     * @param options the options of the operation; those for writes are not looked at
+     * @param leftNanos what is left of its timeout
+     * @return the values
+     */
+    CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos);
+
+    /**
+     * Writes or deletes a key.
+     *
+     * @param key the key
+     * @param write the write
+     * @param options the options of the operation, for its quorum and its trace
+     * @param leftNanos what is left of its timeout
+     * @return the result
+     */
+    CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos);
+
+    /**
+     * Lists one page of the keys, over the whole cluster.
+     *
+     * @param page empty for the first page, then {@link KeyPage#next()} of the previous one
+     * @param options the options of the operation
+     * @param leftNanos what is left of its timeout
+     * @return the page; fails if a part of the cluster is unreachable
+     */
+    CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos);
+
+    /**
+     * A put or a delete.
+     *
+     * @param value the new value; null to delete
+     * @param seen the versions that it replaces
+     * @param expiry when the value expires; null for the store's setting
+     * @param id the id under which it can be retried
+     * @param attempt whether it may have been tried before
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Write(
+            byte @Nullable [] value, Context seen, @Nullable Expiry expiry, WriteId id, Attempt attempt) {
+
+        /**
+         * Returns the same write as a retry.
+         *
+         * @return a write that any node may have applied already
+         */
+        public Write again() {
+            return new Write(value, seen, expiry, id, Attempt.RETRY_ELSEWHERE);
+        }
+    }
+
+    /** Says whether an earlier attempt of a write may have been applied, and where (traps T31). */
+    enum Attempt {
+        /** The first attempt. Its caller does not know the id, so the id is stored only if the write fails. */
+        ANONYMOUS,
+        /** The first attempt. It may arrive again: the network may double its frame, or its sender may retry it. */
+        FIRST,
+        /** A retry at the coordinator of the earlier attempts. */
+        RETRY,
+        /** A retry that another node may have coordinated, so replicas must be read before it is minted. */
+        RETRY_ELSEWHERE,
+        /** A retry, after its coordinator has read the replicas. */
+        RETRY_CHECKED;
+
+        /**
+         * Returns whether an earlier attempt may have been applied.
+         *
+         * @return true if a failure of this attempt leaves the outcome unknown
+         */
+        public boolean isRetry() {
+            return this != ANONYMOUS && this != FIRST;
+        }
+    }
+
+    /**
+     * One value of a key.
+     *
+     * @param value its bytes; not to be changed
+     * @param expiresAtMillis when it expires, in milliseconds since 1970; 0 for never
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Sibling(byte[] value, long expiresAtMillis) {}
+
+    /**
+     * The result of a read.
+     *
+     * @param values the concurrent values, in a fixed order
+     * @param latest the index of the one with the highest timestamp
+     * @param context the versions that the read has seen
+     * @param isConverged whether all replicas that answered had the same versions
+     * @param sessionExpired see {@link io.dynamo.api.ReadResult#sessionExpired()}
+     * @param answered the nodes whose answers were merged
+     * @param trace the steps of the read, if asked for
+     */
+    record Siblings(
+            List<Sibling> values,
+            int latest,
+            Context context,
+            boolean isConverged,
+            boolean sessionExpired,
+            List<String> answered,
+            Trace trace) {}
+
+    /**
+     * One page of a store's keys.
+     *
+     * @param keys the keys that have a value
+     * @param next the start of the next page; empty after the last page
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record KeyPage(List<String> keys, byte[] next) {}
+}

@@ -1,0 +1,234 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.WriteIdException;
+import io.dynamo.api.WriteResult;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.NodeSettings.Mode;
+import io.dynamo.core.coordinator.CoordinatedRead;
+import io.dynamo.core.coordinator.CoordinatedWrite;
+import io.dynamo.core.coordinator.ReadPlan;
+import io.dynamo.core.coordinator.SessionGuarantee;
+import io.dynamo.core.coordinator.WritePlan;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.internal.Failures;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.Expiry;
+import io.dynamo.spi.RequestOptions;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread: any. */
+final class NodeByteStore implements ByteStore {
+    /** A page takes keys of further partitions until it has this many, or an eighth of the timeout has passed. */
+    private static final int KEYS_PER_PAGE = 256;
+
+    private final NodeCore node;
+    private final NodeSettings settings;
+    private final String store;
+    private final ContextTokens tokens;
+    private final RequestOptionResolver resolver;
+    private final SessionTokens sessions;
+    private final boolean isLastWriteWins;
+    private final Expiry expiry;
+
+    NodeByteStore(NodeCore node, String store, ContextTokens tokens) {
+        this.node = node;
+        this.settings = node.settings();
+        this.store = store;
+        this.tokens = tokens;
+        this.resolver = new RequestOptionResolver(node, store);
+        this.sessions = new SessionTokens(settings, tokens, node.runtime()::wallMillis);
+        this.isLastWriteWins = settings.store(store).mode() == Mode.LWW;
+        this.expiry = new Expiry(
+                settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), 0);
+    }
+
+    @Override
+    public boolean isLastWriteWins() {
+        return isLastWriteWins;
+    }
+
+    @Override
+    public long timeoutNanos(RequestOptions options, boolean isWrite) {
+        return resolver.timeoutNanos(options, isWrite);
+    }
+
+    @Override
+    public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+        byte[] keyBytes = bytes(key);
+        SessionGuarantee session =
+                options.session().isNone() ? SessionGuarantee.NONE : sessions.of(options.session(), store, keyBytes);
+        ReadPlan plan = resolver.read(options, leftNanos, session);
+        return converted(node.get(store, keyBytes, plan), read -> siblings(keyBytes, read), () -> {});
+    }
+
+    private Siblings siblings(byte[] key, CoordinatedRead read) {
+        VersionSet visible = isLastWriteWins ? read.set().lastWriteOnly() : read.set();
+        List<Sibling> values = new ArrayList<>(1);
+        Version latest = null;
+        int latestIndex = 0;
+        for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
+            byte[] value = version.value();
+            if (value == null) {
+                continue;
+            }
+            if (latest == null || version.winsOver(latest)) {
+                latest = version;
+                latestIndex = values.size();
+            }
+            values.add(new Sibling(value, version.expiresAtMillis()));
+        }
+        Context context =
+                tokens.context(store, key, read.set().context(), read.set().highestTimestamp());
+        return new Siblings(
+                values, latestIndex, context, read.isConverged(), read.sessionExpired(), read.answered(), read.trace());
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+        byte[] keyBytes = bytes(key);
+        WritePlan plan = resolver.write(options, leftNanos);
+        check(key, write);
+        ContextTokens.Seen seen = write.seen().isNone() ? null : tokens.open(write.seen(), store, keyBytes);
+        WriteCommand command = new WriteCommand(
+                write.id(),
+                seen == null ? CausalContext.EMPTY : seen.causal(),
+                seen == null,
+                seen == null ? 0 : seen.highestTimestamp(),
+                write.value(),
+                Objects.requireNonNullElse(write.expiry(), expiry),
+                write.attempt());
+        CompletableFuture<CoordinatedWrite> sent = node.put(store, keyBytes, command, plan);
+        return converted(sent, done -> receipt(keyBytes, command, done), () -> {
+            // Its caller learns the id from an exception, and may retry.
+            if (command.attempt() == Attempt.ANONYMOUS) {
+                node.remember(store, keyBytes, command.id(), sent);
+            }
+        });
+    }
+
+    private void check(String key, Write write) {
+        int valueMax = settings.limits().valueBytesMax();
+        if (write.value() != null && write.value().length > valueMax) {
+            throw new IllegalArgumentException("the value of " + store + "/" + key + " has " + write.value().length
+                    + " bytes; limits.value is " + valueMax + " bytes");
+        }
+        if (write.attempt() == Attempt.ANONYMOUS) {
+            return;
+        }
+        long age = node.runtime().wallMillis() - write.id().epochMillis();
+        long retentionMillis = settings.requests().idTtl().toMillis();
+        long skewMillis = settings.requests().clockSkewMax().toMillis();
+        // The coordinator judges the age of a retry, as it may know the first attempt.
+        if (-age > skewMillis || age > retentionMillis && !write.attempt().isRetry()) {
+            throw new WriteIdException(
+                    "write id " + write.id() + " is " + age + " ms old; allowed: up to write-id.retention = "
+                            + retentionMillis + " ms, and ahead by up to clock.skew-max = " + skewMillis + " ms",
+                    Outcome.NOT_APPLIED,
+                    write.id());
+        }
+    }
+
+    /** The context of a receipt is the caller's plus the new dot, without other versions that the coordinator knows. */
+    private WriteResult receipt(byte[] key, WriteCommand command, CoordinatedWrite done) {
+        Context context = tokens.context(
+                store, key, command.seen().with(done.dot()), Math.max(command.seenTimestamp(), done.timestamp()));
+        List<String> acknowledged = new ArrayList<>(3);
+        List<String> hinted = new ArrayList<>(0);
+        for (ReplicaAnswer answer : done.answers()) {
+            if (answer.status() == ReplicaAnswer.Status.HINTED) {
+                hinted.add(answer.node());
+            }
+            if (answer.status() == ReplicaAnswer.Status.ACKNOWLEDGED
+                    || answer.status() == ReplicaAnswer.Status.HINTED) {
+                acknowledged.add(answer.node());
+            }
+        }
+        return new WriteResult(context, command.id(), done.coordinator(), acknowledged, hinted, done.trace());
+    }
+
+    /** A page begins with its partition, followed by the last key before it. */
+    @Override
+    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
+        int partition = page.length == 0
+                ? 0
+                : page.length < Integer.BYTES ? -1 : ByteBuffer.wrap(page).getInt();
+        if (partition < 0 || partition >= node.partitions()) {
+            throw new IllegalArgumentException(
+                    "page (" + page.length + " bytes) is not valid; allowed: empty, or next_page of the page before");
+        }
+        byte[] after = Arrays.copyOfRange(page, Math.min(Integer.BYTES, page.length), page.length);
+        ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
+        long endNanos = node.runtime().nanoTime() + leftNanos / 8;
+        return converted(gather(partition, after, plan, endNanos, new ArrayList<>()), Function.identity(), () -> {});
+    }
+
+    private CompletableFuture<KeyPage> gather(
+            int partition, byte[] after, ReadPlan plan, long endNanos, List<String> keys) {
+        return node.keys(store, partition, after, plan)
+                .thenComposeAsync(
+                        part -> {
+                            part.keys().forEach(key -> keys.add(new String(key, StandardCharsets.UTF_8)));
+                            int next = part.more() ? partition : partition + 1;
+                            byte[] last = part.more() ? part.after() : new byte[0];
+                            if (next == node.partitions()) {
+                                return CompletableFuture.completedFuture(new KeyPage(keys, new byte[0]));
+                            }
+                            if (keys.size() < KEYS_PER_PAGE && node.runtime().nanoTime() - endNanos < 0) {
+                                return gather(next, last, plan, endNanos, keys);
+                            }
+                            byte[] start = ByteBuffer.allocate(Integer.BYTES + last.length)
+                                    .putInt(next)
+                                    .put(last)
+                                    .array();
+                            return CompletableFuture.completedFuture(new KeyPage(keys, start));
+                        },
+                        node.runtime().answers());
+    }
+
+    /** Converts a result. A request whose caller gives up goes on, and still counts towards the limit of the node. */
+    private <T, R> CompletableFuture<R> converted(
+            CompletableFuture<T> request, Function<T, R> convert, Runnable abandoned) {
+        CompletableFuture<R> result = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean mayInterrupt) {
+                node.limit().keepUntil(request);
+                abandoned.run();
+                return super.cancel(mayInterrupt);
+            }
+        };
+        var unused = request.thenApply(convert).whenComplete((done, failure) -> {
+            if (failure == null) {
+                result.complete(done);
+            } else {
+                result.completeExceptionally(Failures.unwrap(failure));
+            }
+        });
+        return result;
+    }
+
+    private byte[] bytes(String key) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        int max = settings.limits().keyBytesMax();
+        if (bytes.length > max) {
+            throw new IllegalArgumentException("a key of " + bytes.length + " bytes in store " + store + "; 1 to " + max
+                    + " bytes (limits.key) are allowed");
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,123 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.NodeSettings.RequestDefaults;
+import io.dynamo.core.coordinator.ReadPlan;
+import io.dynamo.core.coordinator.SessionGuarantee;
+import io.dynamo.core.coordinator.WritePlan;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.spi.RequestOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option overrides the profile, which
+ * overrides the store's settings and then the node's. Thread: any.
+ */
+final class RequestOptionResolver {
+    private final NodeCore node;
+    private final NodeSettings settings;
+    private final String store;
+    private final RequestDefaults ofStore;
+    private final RequestDefaults ofNode;
+
+    RequestOptionResolver(NodeCore node, String store) {
+        this.node = node;
+        this.settings = node.settings();
+        this.store = store;
+        this.ofStore = settings.store(store).defaults();
+        this.ofNode = settings.storeDefaults().defaults();
+    }
+
+    long timeoutNanos(RequestOptions options, boolean isWrite) {
+        if (isWrite) {
+            options.checkWriteTimeout(settings.requests().idTtl());
+        }
+        return options.timeoutNanos(pick(options, RequestDefaults::timeout, Duration.ofSeconds(1)));
+    }
+
+    ReadPlan read(RequestOptions options, long timeoutNanos, SessionGuarantee session) {
+        RoutingTable routing = node.routing();
+        StoreQuorum quorum = routing.quorum(store);
+        int members = routing.preferenceList(0).length;
+        int r = count("r", named(options.r(), options, RequestDefaults::r), quorum.r(), quorum.n(), members);
+        int pr = count(
+                "pr",
+                named(options.pr(), options, RequestDefaults::pr),
+                configured(RequestDefaults::pr, 0),
+                quorum.n(),
+                members);
+        boolean askAll = options.askAll() || pick(options, RequestDefaults::askAll, false);
+        return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
+    }
+
+    /** While the owners change, a write needs the larger W: it counts for both. */
+    WritePlan write(RequestOptions options, long timeoutNanos) {
+        RoutingTable routing = node.routing();
+        StoreQuorum now = routing.quorum(store);
+        StoreQuorum next = routing.movingQuorum(store);
+        int n = Math.max(now.n(), next.n());
+        int members = routing.preferenceList(0).length;
+        int w = count("w", named(options.w(), options, RequestDefaults::w), Math.max(now.w(), next.w()), n, members);
+        int pw = count(
+                "pw",
+                named(options.pw(), options, RequestDefaults::pw),
+                configured(RequestDefaults::pw, 0),
+                n,
+                members);
+        Integer synced = named(options.durable(), options, RequestDefaults::durable);
+        int durable = count("durable", synced, configured(RequestDefaults::durable, 0), n, members);
+        if (synced != null && durable > 0 && node.engine().isInMemory()) {
+            throw new IllegalArgumentException(
+                    "option durable = " + durable + " for store " + store
+                            + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");
+        }
+        return new WritePlan(Math.max(w, pw), pw, durable, timeoutNanos, options.trace());
+    }
+
+    /** Checks a number of replicas. A configured one shrinks with the cluster; one that the request names does not. */
+    private int count(String name, @Nullable Integer named, int configured, int n, int members) {
+        int count = named == null ? configured : named;
+        int least = name.length() == 1 ? 1 : 0;
+        if (count < least || count > n) {
+            throw new IllegalArgumentException(
+                    name + " = " + count + " for store " + store + "; allowed: " + least + " to n = " + n);
+        }
+        if (named != null && count > members) {
+            String operation = name + " = " + count + " for store " + store + " cannot be met by a cluster of "
+                    + members + (members == 1 ? " member" : " members") + "; nothing was read or written";
+            throw new QuorumException(operation, Outcome.NOT_APPLIED, count, 0, List.of(), null);
+        }
+        return count;
+    }
+
+    private <T> T pick(RequestOptions options, Function<RequestDefaults, Optional<T>> field, T otherwise) {
+        T named = named(null, options, field);
+        return named != null ? named : configured(field, otherwise);
+    }
+
+    /** Returns what the request or its profile says; null if neither says anything. */
+    private <T> @Nullable T named(
+            @Nullable T option, RequestOptions options, Function<RequestDefaults, Optional<T>> field) {
+        if (option != null || options.profile() == null) {
+            return option;
+        }
+        RequestDefaults profile = settings.profiles().get(options.profile());
+        if (profile == null) {
+            throw new IllegalArgumentException("profile '" + options.profile() + "' is not configured; known profiles: "
+                    + settings.profiles().keySet());
+        }
+        return field.apply(profile).orElse(null);
+    }
+
+    private <T> T configured(Function<RequestDefaults, Optional<T>> field, T otherwise) {
+        return field.apply(ofStore).orElse(field.apply(ofNode).orElse(otherwise));
+    }
+}

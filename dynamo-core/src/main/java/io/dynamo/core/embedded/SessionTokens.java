@@ -1,0 +1,45 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.api.Context;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.coordinator.SessionGuarantee;
+import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.HybridClock;
+import java.util.function.LongSupplier;
+
+/** Turns contexts that are given as session tokens into guarantees for reads (Dynamo §6.4). Thread: any. */
+final class SessionTokens {
+
+    private final NodeSettings settings;
+    private final ContextTokens tokens;
+    private final LongSupplier wallMillis;
+
+    SessionTokens(NodeSettings settings, ContextTokens tokens, LongSupplier wallMillis) {
+        this.settings = settings;
+        this.tokens = tokens;
+        this.wallMillis = wallMillis;
+    }
+
+    /**
+     * Returns the guarantee of a token. A token is as old as the newest write that it has seen. After {@code
+     * session.lifetime} that write may be purged, so a read could wait for it for ever. In a younger token, only
+     * entries of ended incarnations may have been pruned.
+     */
+    SessionGuarantee of(Context token, String store, byte[] key) {
+        if (settings.store(store).clockTruncation().isPresent()) {
+            throw new IllegalArgumentException("option session cannot be used with store " + store + ": with stores."
+                    + store + ".clock-truncation = "
+                    + settings.store(store).clockTruncation().orElseThrow()
+                    + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
+        }
+        ContextTokens.Seen seen = tokens.open(token, store, key);
+        long lifetimeStartMillis =
+                wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
+        long newestMillis = HybridClock.millis(seen.highestTimestamp());
+        // A wrong clock tells no age: such a token must not be waited for after its writes may have been purged.
+        boolean isFromTheFuture = newestMillis
+                > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
+        boolean isExpired = newestMillis != 0 && newestMillis < lifetimeStartMillis || isFromTheFuture;
+        return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
+    }
+}

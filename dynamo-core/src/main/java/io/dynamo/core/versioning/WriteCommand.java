@@ -1,0 +1,71 @@
+package io.dynamo.core.versioning;
+
+import io.dynamo.api.NodeEvent;
+import io.dynamo.api.WriteId;
+import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.Expiry;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a put or delete to its coordinator, which mints a version from it (Dynamo §4.1, §4.5).
+ *
+ * @param id the id under which the write can be retried
+ * @param seen the context that the writer has read
+ * @param blind whether the writer passed no context
+ * @param seenTimestamp the highest timestamp that the writer has seen
+ * @param value the new value; null to delete the key
+ * @param attempt whether an earlier attempt may have been applied, and where
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record WriteCommand(
+        WriteId id,
+        CausalContext seen,
+        boolean blind,
+        long seenTimestamp,
+        byte @Nullable [] value,
+        Expiry expiry,
+        Attempt attempt) {
+    private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+    public NodeEvent.Operation operation() {
+        return value == null ? NodeEvent.Operation.DELETE : NodeEvent.Operation.PUT;
+    }
+
+    public boolean isRetry() {
+        return attempt.isRetry();
+    }
+
+    /** Returns the same write as another attempt. */
+    public WriteCommand as(Attempt other) {
+        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other);
+    }
+
+    /**
+     * Returns the version of a repeat. It depends on the write alone, so it is the same at each coordinator: the timestamp is
+     * the last one of the millisecond in which the write was named, or just above what the writer has seen.
+     *
+     * @param skewMicrosMax how far that may be ahead
+     */
+    public Version repeat(long skewMicrosMax) {
+        Dot dot = Dot.ofRepeat(id);
+        // A client that has read its own write before it repeats it has seen this very timestamp.
+        long below = seen.contains(dot) ? seenTimestamp - 1 : seenTimestamp;
+        long floor = below > HybridClock.at(namedMicros() + skewMicrosMax) ? 0 : below;
+        return version(dot, HybridClock.next(namedMicros(), floor), id.epochMillis());
+    }
+
+    /** Returns the timestamp of the moment in which the write was named, or of ten seconds ago if that is later. */
+    public long named(long wallMicros) {
+        return HybridClock.at(Math.max(namedMicros(), wallMicros - LATE_MICROS_MAX));
+    }
+
+    private long namedMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(id.epochMillis() + 1) - 1;
+    }
+
+    /** Returns the version. Its expiry is fixed here for all replicas (traps T11). */
+    public Version version(Dot dot, long timestamp, long bornMillis) {
+        return new Version(dot, timestamp, value == null ? 0 : expiry.endMillis(bornMillis), id, value);
+    }
+}

@@ -1,0 +1,134 @@
+package io.dynamo.client;
+
+import com.google.protobuf.ByteString;
+import io.dynamo.api.WriteResult;
+import io.dynamo.client.FailoverCall.Operation;
+import io.dynamo.client.mapping.ApiMapper;
+import io.dynamo.client.mapping.OptionMapper;
+import io.dynamo.client.proto.DeleteRequest;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.KeysRequest;
+import io.dynamo.client.proto.KeysResponse;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.WriteName;
+import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.RequestOptions;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Sends the requests of one store to the nodes of a remote cluster. Thread: any. */
+record RemoteByteStore(Connection connection, String store) implements ByteStore {
+
+    @Override
+    public boolean isLastWriteWins() {
+        return connection.ring().isLastWriteWins(store);
+    }
+
+    @Override
+    public long timeoutNanos(RequestOptions options, boolean isWrite) {
+        long nanos = options.timeoutNanos(connection.timeout());
+        if (!isWrite) {
+            return nanos;
+        }
+        Duration retention = connection.ring().writeIdRetention();
+        options.checkWriteTimeout(retention);
+        // A longer client.timeout would delay the failover until the next node refuses the write's id.
+        return Math.min(nanos, retention.toNanos());
+    }
+
+    @Override
+    public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+        GetRequest request = GetRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setKey(key)
+                .setOptions(OptionMapper.read(options))
+                .build();
+        Operation<GetRequest, GetResponse> get = new Operation<>(
+                "get " + store + "/" + key,
+                KeyValueGrpc.getGetMethod(),
+                repeated -> request,
+                null,
+                Duration.ofNanos(leftNanos),
+                true);
+        return connection.ask(get, key, false, GetResponse::getRing).thenApply(ApiMapper::siblings);
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+        if (write.value() == null) {
+            DeleteRequest delete = DeleteRequest.newBuilder()
+                    .setCluster(connection.ring().cluster())
+                    .setStore(store)
+                    .setKey(key)
+                    .setSeen(ApiMapper.seen(write.seen()))
+                    .setOptions(OptionMapper.write(options, null))
+                    .build();
+            return send(
+                    KeyValueGrpc.getDeleteMethod(),
+                    name -> delete.toBuilder().setName(name).build(),
+                    key,
+                    write,
+                    leftNanos);
+        }
+        PutRequest put = PutRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setKey(key)
+                .setValue(ByteString.copyFrom(write.value()))
+                .setSeen(ApiMapper.seen(write.seen()))
+                .setOptions(OptionMapper.write(options, write.expiry()))
+                .build();
+        return send(
+                KeyValueGrpc.getPutMethod(),
+                name -> put.toBuilder().setName(name).build(),
+                key,
+                write,
+                leftNanos);
+    }
+
+    private <T> CompletableFuture<WriteResult> send(
+            MethodDescriptor<T, WriteResponse> method,
+            Function<WriteName, T> named,
+            String key,
+            Write write,
+            long leftNanos) {
+        Operation<T, WriteResponse> operation = new Operation<>(
+                (write.value() == null ? "delete " : "put ") + store + "/" + key,
+                method,
+                repeated -> named.apply(ApiMapper.name(write.id(), repeated)),
+                write.id(),
+                Duration.ofNanos(leftNanos),
+                true);
+        return connection
+                .ask(operation, key, write.attempt().isRetry(), WriteResponse::getRing)
+                .thenApply(ApiMapper::result);
+    }
+
+    @Override
+    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
+        KeysRequest request = KeysRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setPage(ByteString.copyFrom(page))
+                .setOptions(OptionMapper.read(options))
+                .build();
+        // Not hedged: a page of a sparse store may take long.
+        Operation<KeysRequest, KeysResponse> keys = new Operation<>(
+                "keys of " + store,
+                KeyValueGrpc.getKeysMethod(),
+                repeated -> request,
+                null,
+                Duration.ofNanos(leftNanos),
+                false);
+        return connection
+                .askAny(keys, KeysResponse::getRing)
+                .thenApply(response -> new KeyPage(
+                        response.getKeysList(), response.getNextPage().toByteArray()));
+    }
+}

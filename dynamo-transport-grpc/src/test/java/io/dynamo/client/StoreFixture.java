@@ -1,0 +1,124 @@
+package io.dynamo.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.ConflictException;
+import io.dynamo.api.Context;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.InvalidContextException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.Trace;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.ValueException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
+import io.dynamo.api.WriteResult;
+import io.dynamo.api.cart.AddWinsCart;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** A cluster of three nodes on gRPC, and the node or client through which {@link StoreContract} uses it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class StoreFixture {
+    Clusters nodes;
+
+    Dynamo dynamo;
+
+    /** Returns the way into a cluster that is under test. It is, or it begins at, node a. */
+    abstract Dynamo open(Clusters cluster);
+
+    @BeforeAll
+    void openCluster() {
+        nodes = Clusters.open(3, "stores.last.mode", "lww", "storage.engine", "held", "request.timeout", "10s");
+        dynamo = open(nodes);
+    }
+
+    @AfterAll
+    void closeCluster() {
+        dynamo.close();
+        nodes.close();
+    }
+
+    Dynamo elsewhere() {
+        return nodes.cluster().node("b");
+    }
+
+    Store<String> texts(String name) {
+        return dynamo.store(name, Codec.utf8(), Reconciler.siblings());
+    }
+
+    static Store<AddWinsCart> carts(Dynamo of) {
+        return of.store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
+    }
+
+    static Optional<AddWinsCart> oneMoreBook(Optional<AddWinsCart> old) {
+        return Optional.of(old.orElse(AddWinsCart.EMPTY).add("book", 1));
+    }
+
+    int books(String key) {
+        return carts(dynamo).get(key, Option.r(3)).value().orElseThrow().items().get("book");
+    }
+
+    static void assertRefused(String option, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("option " + option + " ");
+    }
+
+    static void assertFails(Class<?> type, Outcome outcome, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOf(type)
+                .isInstanceOfSatisfying(
+                        DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(outcome))
+                .hasMessageNotContainingAny("storage", "0 of 1");
+    }
+
+    /** Returns a codec that throws the given failure for each value that it reads, if there is one. */
+    static Codec<String> codec(Function<String, byte[]> encode, @Nullable Throwable failure) {
+        return new Codec<>() {
+            @Override
+            public byte[] encode(String value) {
+                return encode.apply(value);
+            }
+
+            @Override
+            public String decode(byte[] bytes) {
+                if (failure != null) {
+                    StoreFixture.<RuntimeException>throwUndeclared(failure);
+                }
+                return Codec.utf8().decode(bytes);
+            }
+        };
+    }
+
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
+        throw (T) failure;
+    }
+}
