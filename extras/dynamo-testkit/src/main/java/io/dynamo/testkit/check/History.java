@@ -1,5 +1,6 @@
 package io.dynamo.testkit.check;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,11 +23,13 @@ public final class History {
     /** Writes that two coordinators executed, each with the later writes whose clients had seen its repeat. */
     final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
 
+    private final Map<Integer, List<LateRepeat>> lateRepeats = new TreeMap<>();
     private final List<Destruction> destructions = new ArrayList<>();
     private final List<Absence> absences = new ArrayList<>();
     private final List<Timeline.Line> happenings = new ArrayList<>();
     private final TreeMap<String, Rules> rules = new TreeMap<>();
     long skewNanosMax = Long.MAX_VALUE;
+    private Duration writeIdRetention = Duration.ofDays(365);
 
     /**
      * The quorum settings and guarantees of a key's store.
@@ -38,6 +41,15 @@ public final class History {
      * @param owners the replicas of the key
      */
     public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> owners) {}
+
+    /**
+     * The arrival of a write's repeat at a replica that has already replaced the first attempt.
+     *
+     * @param isFirstCoordinator whether the replica minted the first attempt, and so stored the write id on its disk
+     * @param idAge the age of the write id by the clock of the replica
+     * @param hasRestarted whether the replica has restarted since it replaced the first attempt
+     */
+    public record LateRepeat(boolean isFirstCoordinator, Duration idAge, boolean hasRestarted) {}
 
     /** The loss of acknowledged copies on one node. */
     private record Destruction(String node, long nanos) {}
@@ -111,6 +123,37 @@ public final class History {
      */
     public void executedTwice(int number, SortedSet<Integer> coveringRepeat) {
         executedTwice.put(number, coveringRepeat);
+    }
+
+    /**
+     * Sets {@code write-id.retention}.
+     *
+     * @param retention nodes keep a write id on disk for twice as long
+     */
+    public void writeIdRetention(Duration retention) {
+        writeIdRetention = retention;
+    }
+
+    /**
+     * Notes that a replica stored the repeat of a write although it had replaced the first attempt.
+     *
+     * @param number the number of the write
+     * @param repeat the circumstances
+     */
+    public void storedLate(int number, LateRepeat repeat) {
+        lateRepeats.computeIfAbsent(number, ignored -> new ArrayList<>()).add(repeat);
+    }
+
+    /**
+     * Returns whether every replica that could have recognised the repeat of a write had the right to forget its id: in
+     * memory by a restart, and on the disk of the first coordinator after twice the retention (ADR 0004).
+     */
+    boolean isIdForgotten(int number) {
+        List<LateRepeat> late = lateRepeats.getOrDefault(number, List.of());
+        Duration kept = writeIdRetention.multipliedBy(2);
+        return late.stream().allMatch(LateRepeat::hasRestarted)
+                && late.stream()
+                        .anyMatch(one -> one.isFirstCoordinator() && one.idAge().compareTo(kept) > 0);
     }
 
     /**

@@ -95,7 +95,10 @@ public final class HistoryChecker {
             }
         }
         for (int value : end.values()) {
-            checkDominated(end.key(), value, end.roots(), "in the end");
+            // A repeat whose write id was forgotten stays as a sibling until a write has seen it (ADR 0004).
+            Collection<Integer> successors =
+                    history.isIdForgotten(value) ? ableToReplace(value, end.roots()) : end.roots();
+            checkDominated(end.key(), value, successors, "in the end");
         }
     }
 

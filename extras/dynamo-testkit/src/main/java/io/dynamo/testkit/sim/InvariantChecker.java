@@ -89,7 +89,10 @@ final class InvariantChecker {
         this.pruning = new PruningChecker(cluster, shape, ledger, this::violated);
         this.hints = new HintChecker(cluster, shape.synced(), ledger, pruning::of, this::violated);
         this.purges = new PurgeChecker(cluster, shape, pruning, this::violated);
+        LateRepeats repeats = new LateRepeats(cluster, history::storedLate);
+        history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
         cluster.tapDisks((id, batch) -> {
+            repeats.stored(id, batch);
             pruning.stored(id, batch);
             purges.stored(id, batch);
             ledger.stored(id, batch);

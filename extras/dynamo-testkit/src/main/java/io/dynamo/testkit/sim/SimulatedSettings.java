@@ -105,7 +105,7 @@ final class SimulatedSettings {
                 .joining(seeds.stream().map(NodeSettings.Member::address).toList()));
     }
 
-    private static Duration idTtl(SimulationProfile.Bounds bounds) {
+    static Duration idTtl(SimulationProfile.Bounds bounds) {
         if (bounds.purgeEvery().isZero()) {
             return Duration.ofMinutes(5);
         }
