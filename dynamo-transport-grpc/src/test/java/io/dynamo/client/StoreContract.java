@@ -35,29 +35,15 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** What a store promises, whether it is that of an embedded node or of a remote client. */
 abstract class StoreContract extends StoreFixture {
     private static final Reconciler<String> LONGER = (one, other) -> one.length() >= other.length() ? one : other;
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Option BRIEFLY = Option.timeout(Duration.ofSeconds(1));
-
-
-
-
-
-
-
-
-
 
     /** Lets an update fail after it has been written, and returns its exception. */
     private DynamoException unconfirmedUpdate(String key) throws Exception {
@@ -220,7 +206,6 @@ abstract class StoreContract extends StoreFixture {
         assertThat(store.keys()).isEmpty();
     }
 
-
     @Test
     void timeout_aboveTheRetentionOfWriteIds_isRefusedForWritesOnly() {
         Store<String> store = texts("timeouts");
@@ -251,7 +236,6 @@ abstract class StoreContract extends StoreFixture {
                 () -> store.put("k", "v", Context.none(), Option.retryOf(old)));
         assertThat(store.get("k").value()).isEmpty();
     }
-
 
     @Test
     void explicitQuorum_aboveTheNumberOfMembers_isRefused() {
@@ -395,8 +379,6 @@ abstract class StoreContract extends StoreFixture {
 
         assertThat(store.get("k", Option.r(3)).value()).contains("good");
     }
-
-
 
     @Test
     void session_readsItsOwnWrites() {

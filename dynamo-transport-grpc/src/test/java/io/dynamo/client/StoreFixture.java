@@ -2,45 +2,21 @@ package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import io.dynamo.api.AsyncStore;
+
 import io.dynamo.api.Codec;
-import io.dynamo.api.ConflictException;
-import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
-import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.Trace;
-import io.dynamo.api.UnavailableException;
-import io.dynamo.api.ValueException;
-import io.dynamo.api.WriteId;
-import io.dynamo.api.WriteIdException;
-import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** A cluster of three nodes on gRPC, and the node or client through which {@link StoreContract} uses it. */

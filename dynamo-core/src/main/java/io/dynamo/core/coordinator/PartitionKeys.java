@@ -11,6 +11,4 @@ import java.util.List;
  * @param more whether there is a next page
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record PartitionKeys(List<byte[]> keys, byte[] after, boolean more) {
-
-}
+public record PartitionKeys(List<byte[]> keys, byte[] after, boolean more) {}

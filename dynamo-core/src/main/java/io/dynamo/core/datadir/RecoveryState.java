@@ -123,7 +123,7 @@ public final class RecoveryState {
     public RecoveryState(NodeRuntime runtime, StorageEngine engine) {
         this.runtime = runtime;
         this.meta = new MetaStore(engine);
-        byte[] bytes = meta.getAll(MetaKey.RECOVERY).get("");
+        byte[] bytes = meta.get(MetaKey.RECOVERY);
         Progress stored = bytes == null ? new Progress(State.FIRST_START, new BitSet()) : Progress.parse(bytes);
         this.shown = stored;
         this.wasRolledBack = stored.state() == State.ROLLED_BACK;

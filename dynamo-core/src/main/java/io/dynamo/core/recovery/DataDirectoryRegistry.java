@@ -58,7 +58,7 @@ public final class DataDirectoryRegistry {
     }
 
     private static DirectoryTable stored(MetaStore meta) {
-        byte[] bytes = meta.getAll(MetaKey.DIRECTORIES).get("");
+        byte[] bytes = meta.get(MetaKey.DIRECTORIES);
         try {
             return bytes == null ? DirectoryTable.EMPTY : DirectoryTableCodec.decode(bytes);
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,5 @@
 package io.dynamo.examples.cart;
 
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.dynamo.api.cart.AddWinsCart;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,10 @@ class CartsTest {
     private record Found(
             Optional<AddWinsCart> value,
             List<AddWinsCart> siblings,
-            Context context, Optional<Instant> expiresAt, List<String> answered, boolean sessionExpired,
+            Context context,
+            Optional<Instant> expiresAt,
+            List<String> answered,
+            boolean sessionExpired,
             Trace trace)
             implements ReadResult<AddWinsCart> {}
 
@@ -97,7 +100,8 @@ class CartsTest {
     @SuppressWarnings("unchecked")
     private Store<AddWinsCart> store() {
         AddWinsCart pen = AddWinsCart.EMPTY.add("pen", 1).stamp(1, 1);
-        Found found = new Found(Optional.of(pen), List.of(pen), Context.none(), Optional.empty(), List.of(), false, Trace.EMPTY);
+        Found found = new Found(
+                Optional.of(pen), List.of(pen), Context.none(), Optional.empty(), List.of(), false, Trace.EMPTY);
         AsyncStore<AddWinsCart> async = (AsyncStore<AddWinsCart>) proxy(AsyncStore.class, (self, method, arguments) -> {
             note(method.getName(), arguments);
             return updated;

@@ -1,11 +1,11 @@
 package io.dynamo.testkit.sim;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.testkit.check.History.LateRepeat;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.check.History.LateRepeat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -139,6 +139,37 @@ class ExchangeTest {
     }
 
     @Test
+    void records_thatDifferOnlyInTheirContexts_becomeEqual() {
+        try (TestCluster cluster = two()) {
+            VersionSet hasSeenMore = VersionSet.of(
+                    write(1, "x").context().join(write(2, "y").context()),
+                    write(1, "x").versions());
+            give(cluster, "a", "one", write(1, "x"));
+            give(cluster, "b", "one", hasSeenMore);
+
+            compare(cluster, "a", partition("one"));
+
+            assertThat(cluster.held("a", "one")).isEqualTo(hasSeenMore);
+        }
+    }
+
+    @Test
+    void failedCommit_isRepairedByTheNextExchange() {
+        try (TestCluster cluster = two()) {
+            give(cluster, "a", "one", write(1, "x"));
+            compare(cluster, "a", partition("one"));
+            give(cluster, "a", "one", write(2, "y"));
+            cluster.engine("b").failsWrites = true;
+            give(cluster, "b", "one", write(2, "y"));
+            cluster.engine("b").failsWrites = false;
+
+            compare(cluster, "a", partition("one"));
+
+            assertThat(cluster.values("b", "one")).containsExactly("x", "y");
+        }
+    }
+
+    @Test
     void lossOfHalfTheFrames_onlyMakesItSlower() {
         try (TestCluster cluster = two()) {
             for (int i = 0; i < 20; i++) {

@@ -3,6 +3,7 @@ package io.dynamo.testkit.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterAdmin.Phase;
@@ -15,6 +16,9 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.WriteResult;
+import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
@@ -168,6 +172,22 @@ class StoreQuorumTest {
     }
 
     @Test
+    void largerN_whileRecordsAreCopied_writeNeedsTheNextOwners() {
+        try (TestCluster cluster = TestCluster.of(3, "quorum.n", "1", "cluster.partitions", "8")) {
+            cluster.network.lose(message -> message.is(CompareTreesRequest.class));
+            ClusterAdmin admin = cluster.node("a").admin();
+            admin.change(new StoreQuorum("notes", 3, 2, 2));
+            cluster.time.run(Duration.ofSeconds(10));
+            assertThat(admin.members().phase()).isEqualTo(Phase.COPYING);
+
+            String owner = cluster.preferenceList("k").get(0);
+            WriteResult result = cluster.text(owner).put("k", "value", Context.none());
+
+            assertThat(result.acknowledged()).hasSizeGreaterThanOrEqualTo(2);
+        }
+    }
+
+    @Test
     void smallerN_keepsWhatOnlyAFormerOwnerHad() {
         try (TestCluster cluster = TestCluster.of(3)) {
             List<String> owners = cluster.preferenceList("k");
@@ -185,6 +205,21 @@ class StoreQuorumTest {
             cluster.time.runUntil(former::isDone, LIMIT);
             assertThat(former.join().versions()).isEmpty();
             assertThat(cluster.text("b").get("k").siblings()).containsExactly("value");
+        }
+    }
+
+    @Test
+    void smallerN_formerOwnersDeleteTheirRecords() {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
+            cluster.text("a").put("k", "value", Context.none(), Option.w(3));
+
+            change(cluster, "a", new StoreQuorum("notes", 1, 1, 1));
+            cluster.time.run(LIMIT);
+
+            assertThat(List.of("a", "b", "c"))
+                    .filteredOn(
+                            id -> !cluster.engine(id).entries(KeySpace.RECORDS).isEmpty())
+                    .containsExactly(cluster.preferenceList("k").get(0));
         }
     }
 

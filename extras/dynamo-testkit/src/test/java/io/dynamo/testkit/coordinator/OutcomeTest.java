@@ -80,6 +80,27 @@ class OutcomeTest {
     }
 
     @Test
+    void put_acknowledgementArrivesTwice_countsOnce() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.touches("c"));
+            cluster.network.hold(message -> message.is(PutReplicaResponse.class));
+            var put = cluster.text("a").async().put("k", "one", Context.none(), Option.w(3));
+            cluster.time.run(Duration.ofMillis(10));
+
+            cluster.network.deliverHeld(2);
+            cluster.noticeSilence();
+
+            assertThat(put)
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOfSatisfying(
+                            QuorumException.class,
+                            e -> assertThat(e.acknowledged()).isEqualTo(2));
+        }
+    }
+
+    @Test
     void forwardedPut_nobodyAnswers_isDoneHereAndMintedOnce() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
@@ -126,6 +147,22 @@ class OutcomeTest {
                     .isInstanceOfSatisfying(
                             DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
             assertThat(cluster.values(first, key)).as("it was minted").containsExactly("one");
+        }
+    }
+
+    @Test
+    void forwardedPut_minted_thenTooFewReplicasForTheSender_isUnknown() {
+        try (TestCluster cluster = TestCluster.of(4)) {
+            String key = cluster.keyNotOn("d", 3);
+            cluster.network.lose(message -> message.touches("d") && !message.touches("a")
+                    || message.is(CoordinatePutResponse.class)
+                    || message.is(GetReplicaResponse.class));
+            cluster.noticeSilence();
+
+            assertThatThrownBy(() -> cluster.text("d").put(key, "one", Context.none(), Option.w(3)))
+                    .isInstanceOfSatisfying(
+                            QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+            assertThat(cluster.values("a", key)).as("it was minted").containsExactly("one");
         }
     }
 

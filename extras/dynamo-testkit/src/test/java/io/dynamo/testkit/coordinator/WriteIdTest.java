@@ -298,6 +298,21 @@ class WriteIdTest {
     }
 
     @Test
+    void forwardedPut_firstCoordinatorUnheard_doesNotComeBackAfterItWasReplaced() {
+        try (TestCluster cluster = TestCluster.of(4)) {
+            String key = cluster.keyNotOn("d", 3);
+            String first = cluster.preferenceList(key).get(0);
+            cluster.network.lose(message -> message.touches(first) && !message.is(CoordinatePutRequest.class));
+            WriteResult old = cluster.text("d").put(key, "old", Context.none());
+            assertThat(cluster.values(first, key)).containsExactly("old");
+            cluster.text(old.coordinator()).put(key, "new", old.context());
+            cluster.network.heal();
+
+            assertThat(cluster.text(first).get(key, Option.r(3)).siblings()).containsExactly("new");
+        }
+    }
+
+    @Test
     void writeId_repeatedAtAnotherCoordinator_mergedToOneVersion() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.touches("a"));
@@ -313,6 +328,19 @@ class WriteIdTest {
             }
             cluster.text("c").put("k", "two", cluster.text("c").get("k").context(), Option.w(3));
             assertThat(cluster.values("a", "k")).as("both copies are replaced").containsExactly("two");
+        }
+    }
+
+    @Test
+    void firstAttempt_thatArrivesAfterItsRepeatWasReplaced_doesNotComeBack() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.touches("a"));
+            cluster.text("a").put("k", "old", Context.none(), Option.writeId(ID), Option.w(1));
+            WriteResult repeat = cluster.text("b").put("k", "old", Context.none(), Option.retryOf(ID));
+            cluster.text("b").put("k", "new", repeat.context());
+            cluster.network.heal();
+
+            assertThat(cluster.text("c").get("k", Option.r(3)).siblings()).containsExactly("new");
         }
     }
 

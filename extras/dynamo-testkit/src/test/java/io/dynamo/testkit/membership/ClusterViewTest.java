@@ -66,6 +66,19 @@ class ClusterViewTest {
     }
 
     @Test
+    void suspectedMember_isAskedByAWrite_thatNeedsIt() {
+        try (TestCluster cluster = silent("c")) {
+            cluster.network.heal();
+            assertThat(status(cluster, "a", "c").state()).isEqualTo(State.SUSPECTED);
+
+            var put = cluster.text("a").async().put("other", "v", Context.none(), Option.w(3));
+            cluster.time.run(Duration.ofMillis(10));
+
+            assertThat(put).isCompleted();
+        }
+    }
+
+    @Test
     void suspectedMember_thatIsBack_isFoundByAProbe() {
         try (TestCluster cluster = silent("c")) {
             cluster.network.heal();

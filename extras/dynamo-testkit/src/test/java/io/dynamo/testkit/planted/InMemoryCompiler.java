@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,29 +20,30 @@ import javax.tools.ToolProvider;
 /** Compiles sources against the class path of this JVM, from memory to memory. */
 final class InMemoryCompiler extends ForwardingJavaFileManager<JavaFileManager> {
 
+    private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
+    // Shared, so that the jars of the class path are opened and indexed once.
+    private static final JavaFileManager CLASS_PATH = JAVAC.getStandardFileManager(null, null, null);
+
     private final Map<String, ByteArrayOutputStream> written = new TreeMap<>();
 
-    private InMemoryCompiler(JavaFileManager standard) {
-        super(standard);
+    private InMemoryCompiler() {
+        super(CLASS_PATH);
     }
 
-    /**
-     * Compiles.
-     *
-     * @param sources the texts, by their files without ending
-     * @return the classes, nested ones included, by their names
-     */
-    static Map<String, byte[]> compile(Map<String, String> sources) {
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        InMemoryCompiler files = new InMemoryCompiler(javac.getStandardFileManager(null, null, null));
+    /** Compiles the texts of some files, and returns their classes by name, nested ones included. */
+    static synchronized Map<String, byte[]> compile(Map<Path, String> sources) {
+        if (sources.isEmpty()) {
+            return Map.of();
+        }
+        InMemoryCompiler files = new InMemoryCompiler();
         List<JavaFileObject> texts = new ArrayList<>();
         sources.forEach((file, text) -> texts.add(new Source(file, text)));
         // Surefire's own class path is a jar that only names the real one.
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         List<String> options = List.of("-proc:none", "-nowarn", "-g", "-classpath", classPath);
         StringWriter complaints = new StringWriter();
-        if (!javac.getTask(complaints, files, null, options, null, texts).call()) {
-            throw new IllegalStateException("a planted bug does not compile any more:\n" + complaints);
+        if (!JAVAC.getTask(complaints, files, null, options, null, texts).call()) {
+            throw new IllegalStateException("a planted bug no longer compiles:\n" + complaints);
         }
         Map<String, byte[]> classes = new TreeMap<>();
         files.written.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
@@ -64,8 +66,8 @@ final class InMemoryCompiler extends ForwardingJavaFileManager<JavaFileManager> 
     private static final class Source extends SimpleJavaFileObject {
         private final String text;
 
-        Source(String file, String text) {
-            super(URI.create("memory:///" + file + Kind.SOURCE.extension), Kind.SOURCE);
+        Source(Path file, String text) {
+            super(file.toUri(), Kind.SOURCE);
             this.text = text;
         }
 

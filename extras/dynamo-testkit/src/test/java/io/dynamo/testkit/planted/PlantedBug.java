@@ -1,68 +1,62 @@
 package io.dynamo.testkit.planted;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A bug put into the product on purpose, to see whether the simulator finds it: a patch of the product's source, so that the
- * product itself has no switch for it.
+ * Describes a bug that is put into the product on purpose, to see whether the tests notice it (ADR 0018).
  *
- * @param name what it is
- * @param patches where it is
- * @param breaks the invariants by which it is found; one of them is enough
- * @param profile the simulation's profile that finds it
- * @param seed the first seed of that profile that does
+ * @param name the wrong behaviour
+ * @param patches the changes of the sources
+ * @param breaks the invariants of the simulation that it violates; one of them is enough
+ * @param profile the profile of the simulation that finds it most often
+ * @param test the scripted test that it fails; without one, at least every second seed of the profile must find it
  */
-record PlantedBug(String name, List<Patch> patches, List<String> breaks, String profile, long seed) {
+record PlantedBug(String name, List<Patch> patches, List<String> breaks, String profile, Optional<ScriptedTest> test) {
 
-    /**
-     * One changed place of a source.
-     *
-     * @param file below the sources, without its ending
-     * @param text what stands there, and nowhere else in the file
-     * @param instead what shall stand there
-     */
-    record Patch(String file, String text, String instead) {
-
-        /** The source with the bug in it. */
-        String apply(String source) {
-            int at = source.indexOf(text);
-            if (at < 0 || source.indexOf(text, at + 1) >= 0) {
-                throw new IllegalStateException("a planted bug does not fit any more: " + file
-                        + " must have exactly once\n" + text + "\nplant it where that has gone to");
-            }
-            return source.substring(0, at) + instead + source.substring(at + text.length());
-        }
+    static List<PlantedBug> all() {
+        return Stream.of(
+                        VersionBugs.ALL,
+                        QuorumBugs.ALL,
+                        DurabilityBugs.ALL,
+                        RetryBugs.ALL,
+                        HandoffBugs.ALL,
+                        AntiEntropyBugs.ALL,
+                        RecoveryBugs.ALL,
+                        MembershipBugs.ALL,
+                        PurgeBugs.ALL)
+                .flatMap(List::stream)
+                .toList();
     }
 
     static PlantedBug named(String name) {
-        return new PlantedBug(name, List.of(), List.of(), "swarm", 0);
+        return new PlantedBug(name, List.of(), List.of(), "swarm", Optional.empty());
     }
 
-    /** Planted here as well. */
-    PlantedBug in(String file, String text, String instead) {
-        List<Patch> more = new ArrayList<>(patches);
-        more.add(new Patch("io/dynamo/core/" + file, text, instead));
-        return new PlantedBug(name, List.copyOf(more), breaks, profile, seed);
+    /** Adds a {@link Patch}. */
+    PlantedBug in(String file, String text, String replacement) {
+        List<Patch> more = Stream.concat(patches.stream(), Stream.of(new Patch(file, text, replacement)))
+                .toList();
+        return new PlantedBug(name, more, breaks, profile, test);
     }
 
     PlantedBug breaks(String... invariants) {
-        return new PlantedBug(name, patches, List.of(invariants), profile, seed);
+        return new PlantedBug(name, patches, List.of(invariants), profile, test);
     }
 
-    PlantedBug foundBy(String finder, long first) {
-        return new PlantedBug(name, patches, breaks, finder, first);
+    PlantedBug inProfile(String best) {
+        return new PlantedBug(name, patches, breaks, best, test);
     }
 
-    /** Whether a violation is one by which this bug shows. */
-    boolean isShownBy(String violation) {
-        return breaks.contains(invariantOf(violation));
+    PlantedBug failsTest(String testClass, String method) {
+        return new PlantedBug(name, patches, breaks, profile, Optional.of(new ScriptedTest(testClass, method)));
     }
 
-    /** The name that a violation begins with. */
-    static String invariantOf(String violation) {
-        int space = violation.indexOf(' ');
-        return space < 0 ? violation : violation.substring(0, space);
+    /** Returns whether a seed of the profile finds this bug in a product that has it. */
+    boolean isFoundBy(long seed, PatchedProduct product) {
+        return product.simulate(seed, profile).stream()
+                .anyMatch(violation -> breaks.contains(violation.split(" ", 2)[0]));
     }
 
     @Override

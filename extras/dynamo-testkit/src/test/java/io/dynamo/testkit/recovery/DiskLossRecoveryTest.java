@@ -409,6 +409,17 @@ class DiskLossRecoveryTest {
     }
 
     @Test
+    void recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner() {
+        try (TestCluster cluster = TestCluster.of(3, FEW)) {
+            cluster.network.lose(message -> message.is(CompareTreesRequest.class) && message.touches("b"));
+            wipe(cluster, "a");
+            cluster.time.run(LIMIT);
+
+            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("b")));
+        }
+    }
+
+    @Test
     void wipedAgainDuringRecovery_startsOver() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));

@@ -3,7 +3,6 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.testkit.check.History.LateRepeat;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -12,6 +11,7 @@ import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.check.History.LateRepeat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

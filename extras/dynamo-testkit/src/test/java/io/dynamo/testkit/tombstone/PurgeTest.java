@@ -16,9 +16,11 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest.Step;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.testkit.scripted.TestCluster;
+import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.scripted.TestNetwork;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -323,6 +325,21 @@ class PurgeTest {
             cluster.time.run(LONG_ENOUGH);
 
             assertThat(holders(cluster, key)).isEmpty();
+        }
+    }
+
+    @Test
+    void vote_isWrittenWithASync() {
+        try (TestCluster cluster = cluster(3)) {
+            TestEngine voter = cluster.engine(cluster.preferenceList("k").get(1));
+            putAndDelete(cluster, "k");
+            cluster.time.runUntil(
+                    () -> !cluster.network.sent(PurgeRequest.class).isEmpty(), LONG_ENOUGH);
+            voter.askedFor.clear();
+
+            cluster.time.run(Duration.ofMillis(1));
+
+            assertThat(voter.askedFor).containsOnly(Durability.SYNC);
         }
     }
 

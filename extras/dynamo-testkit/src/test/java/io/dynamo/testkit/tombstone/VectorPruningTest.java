@@ -129,6 +129,21 @@ class VectorPruningTest {
     }
 
     @Test
+    void entryOfARunningNode_withoutALiveVersion_keepsItsCounter() {
+        try (TestCluster cluster = cluster(3)) {
+            runs(cluster, "a", "k", 5);
+            Actor running = cluster.held("a", "k").context().actors().get(4);
+            overwrite(cluster, "b", "k", "other");
+            cluster.time.run(LONG_ENOUGH);
+            assertThat(forgotten(cluster, "a")).isEqualTo(1);
+
+            overwrite(cluster, "a", "k", "again");
+
+            assertThat(cluster.held("a", "k").context().highest(running)).isEqualTo(2);
+        }
+    }
+
+    @Test
     void entryOfALiveVersion_stays() {
         try (TestCluster cluster = cluster(3)) {
             cluster.text("a").put("k", "sibling", Context.none(), Option.w(3));

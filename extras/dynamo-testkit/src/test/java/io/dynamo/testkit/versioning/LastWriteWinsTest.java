@@ -8,7 +8,9 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.HybridClock;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,35 @@ class LastWriteWinsTest {
                         .as(node)
                         .containsExactly("latest");
             }
+        }
+    }
+
+    @Test
+    void lww_staleReplicaRespondsLast_readReturnsTheWinner() {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            store(cluster, "a").put("k", "old", Context.none(), Option.w(3));
+            cluster.network.lose(message -> message.to().equals("c") && message.is(PutReplicaRequest.class));
+            store(cluster, "a").put("k", "new", Context.none());
+            cluster.network.slow(
+                    message -> message.touches("c"), Duration.ofMillis(5).toNanos());
+
+            assertThat(store(cluster, "a").get("k", Option.r(3)).value()).contains("new");
+        }
+    }
+
+    /** The first attempt is minted after "new", but its repeat shows that the write began earlier. */
+    @Test
+    void lww_firstAttemptArrivesLate_doesNotRemoveANewerWrite() {
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            WriteId early = new WriteId(cluster.core("a").runtime().wallMillis(), 7);
+            cluster.time.run(Duration.ofMillis(5));
+            store(cluster, "b").put("k", "new", Context.none(), Option.w(3));
+            cluster.network.lose(message -> message.touches("a"));
+            store(cluster, "b").put("k", "old", Context.none(), Option.retryOf(early));
+            store(cluster, "a").put("k", "old", Context.none(), Option.writeId(early), Option.w(1));
+            cluster.network.heal();
+
+            assertThat(store(cluster, "c").get("k", Option.r(3)).value()).contains("new");
         }
     }
 
@@ -256,6 +287,9 @@ class LastWriteWinsTest {
             cluster.time.run(Duration.ofMillis(5));
             assertThat(replaced.toCompletableFuture()).isCompleted();
             assertThat(last.toCompletableFuture()).isCompleted();
+            // "last" loses to "future" on two replicas before they hear that "future" was replaced.
+            cluster.network.lose(message -> message.touches("c"));
+            repair(cluster);
             cluster.network.heal();
 
             repair(cluster);

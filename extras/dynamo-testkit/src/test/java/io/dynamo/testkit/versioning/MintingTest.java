@@ -308,6 +308,24 @@ class MintingTest {
     }
 
     @Test
+    void duplicateOfAStagedWrite_isNotAcknowledgedBeforeItIsDurable() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.hold(message ->
+                    message.is(PutReplicaRequest.class) && message.to().equals("b"));
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.engine("b").holdsWrites = true;
+            // The duplicate arrives while the lane is busy with the original, so both belong to one commit.
+            cluster.engine("b").duringNextRead(cluster.network.copies());
+
+            cluster.network.deliverHeld(1);
+            cluster.time.run(Duration.ofMillis(1));
+
+            assertThat(cluster.network.sent(PutReplicaResponse.class))
+                    .noneMatch(sent -> sent.from().equals("b"));
+        }
+    }
+
+    @Test
     void dot_isMintedByTheCoordinatorAlone() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);

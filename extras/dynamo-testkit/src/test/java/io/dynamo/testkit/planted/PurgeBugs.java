@@ -1,0 +1,57 @@
+package io.dynamo.testkit.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in the purge of tombstones and the pruning of version vectors. */
+final class PurgeBugs {
+
+    private PurgeBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a vote to purge is answered before it is synced")
+                    .in("Tombstones", "batch.raiseTo(Durability.SYNC);", "")
+                    .breaks("I5")
+                    .inProfile("deletes")
+                    .failsTest("PurgeTest", "vote_isWrittenWithASync"),
+            PlantedBug.named("a purge removes a record that has changed since the vote")
+                    .in("Tombstones", "record.digest(one.key()).equals(one.digest())", "true")
+                    .in("Tombstones", "queue.isDue(one.key(), record.set(), runtime.wallMillis())", "true")
+                    .breaks("I1", "I5", "I6")
+                    .inProfile("deletes")
+                    .failsTest("PurgeTest", "writeThatComesBeforeTheOrder_isKept"),
+            PlantedBug.named("an expiring value is purged before it expires")
+                    .in("PurgeQueue", "endMillis = Math.max(endMillis, version.expiresAtMillis());", "")
+                    .in("PurgeQueue", "return endMillis + policy.millis();", "return endMillis;")
+                    .breaks("I5")
+                    .inProfile("expiry")
+                    .failsTest("PurgeTest", "expiredRecord_isRemovedFromEveryOwner_andNotBeforeItIsOldEnough"),
+            PlantedBug.named("pruning restarts the counter of an actor that is in use")
+                    .in(
+                            "ObsoleteEntries",
+                            "EndedIncarnations.endedBefore(set.context(), nowMillis - policy.millis())",
+                            "set.context()")
+                    .in("ObsoleteEntries", "actors.stream().noneMatch(present::drew)", "true")
+                    .in("StoredRecord", "present != null && present.drew(actor)", "false")
+                    .in("StoredRecord", "own != null && rest.context().highest(own) == 0 ? null : own", "own")
+                    .breaks("I9")
+                    .inProfile("deletes")
+                    .failsTest("VectorPruningTest", "entryOfARunningNode_withoutALiveVersion_keepsItsCounter"),
+            PlantedBug.named("the entry of a live version is pruned")
+                    .in("ObsoleteEntries", ".only(actor -> !set.hasLiveOf(actor))", "")
+                    .in("ObsoleteEntries", ".filter(actor -> !set.hasLiveOf(actor))", "")
+                    .in("VersionSet", "hasLiveOf(actor) || stays.test(actor)", "stays.test(actor)")
+                    .breaks("I1", "I3", "I5", "I6", "BROKEN", "THREW")
+                    .inProfile("deletes")
+                    .failsTest("VectorPruningTest", "entryOfALiveVersion_stays"),
+            PlantedBug.named("entries are pruned while their writes may still be repeated")
+                    .in("ObsoleteEntries", "nowMillis - policy.millis()", "nowMillis")
+                    .in(
+                            "ObsoleteEntries",
+                            "sorted.get(policy.entries() - 1) + policy.millis()",
+                            "sorted.get(policy.entries() - 1)")
+                    .breaks("I3")
+                    .inProfile("deletes")
+                    .failsTest(
+                            "VectorPruningTest",
+                            "entriesOfEndedIncarnations_arePrunedByEveryOwner_andNotBeforeTheyAreOldEnough"));
+}
