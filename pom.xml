@@ -60,12 +60,13 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
-    <!-- examples -->
+    <!-- programs -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
     <jmh.version>1.37</jmh.version>
     <logback.version>1.6.6</logback.version>
+    <picocli.version>4.7.7</picocli.version>
     <xchart.version>3.8.8</xchart.version>
     <!-- tests -->
     <archunit.version>1.5.0</archunit.version>
@@ -175,7 +176,12 @@
         <version>${rocksdb.version}</version>
       </dependency>
 
-      <!-- examples -->
+      <!-- programs -->
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>

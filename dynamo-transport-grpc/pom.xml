@@ -86,21 +86,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <executions>
-          <execution>
-            <id>forbidden-output</id>
-            <configuration>
-              <excludes>
-                <!-- The command line. -->
-                <exclude>io/dynamo/client/AdminCommand*.class</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>

@@ -111,6 +111,17 @@ public final class DynamoClient implements Dynamo {
         return admin;
     }
 
+    /**
+     * Returns whether the mode of a store is {@code lww}, so that its reconciler must be {@link Reconciler#lastWriteWins()}.
+     *
+     * @param store the name of the store
+     * @return its mode, as the cluster has configured it
+     */
+    public boolean isLastWriteWins(String store) {
+        Objects.requireNonNull(store, "store");
+        return connection.ring().isLastWriteWins(store);
+    }
+
     RingCache ring() {
         return connection.ring();
     }

@@ -16,9 +16,6 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.testkit.FreePorts;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -235,7 +232,7 @@ class GrowingIT {
     }
 
     @Test
-    void members_changeFromOutside_byClientAndCommandLine() {
+    void client_showsMembersAndPlans_asANodeDoes() {
         try (Clusters four = Clusters.open(4);
                 DynamoClient client = DynamoClient.connect(four.seed("a"))) {
             assertThat(client.admin()
@@ -254,66 +251,12 @@ class GrowingIT {
                     .cause()
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("node 'x' is not a member");
-
-            writeAll(four.cluster().node("a"), "value");
-            assertThat(run(four, "plan", "leave", "d")).contains("d  ", "COPYING:", "d -> ", " partitions, about ");
-            assertThat(run(four, "plan", "add", "e")).contains("e  not started yet", " -> e: ");
-
-            assertThat(run(four, "leave", "d")).doesNotContain("d  127");
-            four.cluster().kill("d");
-            assertThat(run(four, "leave", "d")).isEqualTo(run(four, "members"));
-            assertThat(run(four, "leave", "x")).contains("node 'x' is not a member");
-            assertThat(run(four, "leave")).contains(AdminCommand.USAGE);
-            assertThat(run(four, "plan", "members")).contains(AdminCommand.USAGE);
-        }
-    }
-
-    @Test
-    void members_areReplacedAndRemoved_fromTheCommandLine() {
-        try (Clusters three = Clusters.open(3)) {
-            DynamoNode a = three.cluster().node("a");
-            writeAll(a, "value");
-            CompletableFuture<String> replaced = CompletableFuture.supplyAsync(
-                    () -> run(three, "replace", "c", "d"), task -> new Thread(task).start());
-            Awaitility.await().atMost(SETTLED).until(() -> a.admin().members().phase() == Phase.COPYING);
-            try (DynamoNode d = join("d", three.seed("a"))) {
-                assertThat(replaced.join()).contains("d  127");
-                awaitMembers(d, "a", "b", "d");
-
-                three.cluster().kill("b");
-                assertThat(run(three, "remove", "b")).doesNotContain("b  127");
-                awaitMembers(d, "a", "d");
-                assertHasAll(d, "value");
-            }
-        }
-    }
-
-    @Test
-    void add_tellsTheSettings_andEndsWhenTheNewNodeHasItsData() {
-        try (Clusters three = Clusters.open(3)) {
-            ByteArrayOutputStream written = new ByteArrayOutputStream();
-            PrintStream out = new PrintStream(written, true, StandardCharsets.UTF_8);
-            CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
-                    () -> AdminCommand.run(out, out, three.seed("a"), "add", "d", "2", "west"),
-                    task -> new Thread(task).start());
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(written.toString(StandardCharsets.UTF_8))
-                            .contains("node.id = d", "node.weight = 2", "node.zone = \"west\"", three.seed("a")));
-            assertThat(exit).isNotDone();
-
-            try (DynamoNode d = join("d", three.seed("a"), "node.weight", "2", "node.zone", "west")) {
-                assertThat(exit.join()).isZero();
-                assertThat(d.admin().members().phase()).isEqualTo(Phase.STABLE);
-                assertThat(run(three, "add", "d"))
-                        .startsWith("d is a member already")
-                        .endsWith(run(three, "members"));
-            }
         }
     }
 
     /** The client must not take the failure for that of a node, and begin the change again through another one. */
     @Test
-    void change_thatIsAbortedFromTheCommandLine_failsForItsCaller() {
+    void change_thatIsAborted_failsForItsCaller() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             CompletableFuture<?> replaced =
@@ -322,7 +265,7 @@ class GrowingIT {
                     .atMost(SETTLED)
                     .until(() -> client.admin().members().phase() == Phase.COPYING);
 
-            assertThat(run(three, "abort")).contains("c  127").doesNotContain("leaving");
+            client.admin().change(MemberChange.abort()).toCompletableFuture().join();
             assertThat(replaced)
                     .failsWithin(SETTLED)
                     .withThrowableThat()
@@ -349,7 +292,6 @@ class GrowingIT {
     void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
-            assertThat(run(three, "add", "d", "0")).contains("weight = 0; allowed: 1 to 1000");
             List<Move> planned = client.admin()
                     .plan(MemberChange.join("d", 2, "west"))
                     .toCompletableFuture()
@@ -367,22 +309,7 @@ class GrowingIT {
     }
 
     @Test
-    void data_isReadFromTheCommandLine() {
-        try (Clusters one = Clusters.open(1)) {
-            Store<String> notes = store(one.cluster().node("a"));
-            for (String key : List.of("todo/1", "todo/2", "done/1")) {
-                notes.put(key, "about " + key, Context.none());
-            }
-            assertThat(run(one, "keys", "notes").lines()).containsExactlyInAnyOrder("todo/1", "todo/2", "done/1");
-            assertThat(run(one, "keys", "notes", "done")).isEqualTo("done/1" + System.lineSeparator());
-            assertThat(run(one, "get", "notes", "todo/1")).isEqualTo("about todo/1" + System.lineSeparator());
-            assertThat(run(one, "get", "notes", "x")).contains("not found");
-            assertThat(run(one, "stores")).contains("(any other name)  n = 3");
-        }
-    }
-
-    @Test
-    void quorums_changeFromOutside_byClientAndCommandLine() {
+    void client_changesTheQuorumOfAStore() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             StoreQuorum two = new StoreQuorum("notes", 2, 1, 2);
@@ -393,12 +320,9 @@ class GrowingIT {
 
             assertThat(client.admin().change(two).toCompletableFuture().join().quorum("notes"))
                     .isEqualTo(two);
-            assertThat(run(three, "quorum", "notes", "3", "2", "2")).contains("notes  n = 3, r = 2, w = 2");
-            assertThat(run(three, "quorum", "3", "1", "3")).isEqualTo(run(three, "stores"));
-            assertThat(run(three, "quorum", "notes", "3", "4", "2"))
-                    .contains("r = 4 for store notes; allowed: 1 to n = 3");
-            assertThat(run(three, "quorum", "notes", "3", "x", "2"))
-                    .contains("'x' is given for N, R or W; allowed: a whole number");
+            StoreQuorum more = new StoreQuorum("notes", 3, 2, 2);
+            assertThat(client.admin().change(more).toCompletableFuture().join().quorum("notes"))
+                    .isEqualTo(more);
             writeAll(three.cluster().node("b"), "new");
         }
     }
@@ -423,16 +347,6 @@ class GrowingIT {
                         .until(() -> notes.get("todo").siblings().equals(List.of("milk")));
             }
         }
-    }
-
-    private static String run(Clusters cluster, String... command) {
-        ByteArrayOutputStream written = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(written, true, StandardCharsets.UTF_8);
-        AdminCommand.run(
-                out,
-                out,
-                Stream.concat(Stream.of(cluster.seed("a")), Stream.of(command)).toArray(String[]::new));
-        return written.toString(StandardCharsets.UTF_8);
     }
 
     @Test

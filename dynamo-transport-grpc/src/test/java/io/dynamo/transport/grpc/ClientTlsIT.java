@@ -11,11 +11,9 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
-import io.dynamo.client.AdminCommand;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -101,38 +99,21 @@ class ClientTlsIT {
                         .withMessageContaining("shop-client")
                         .withMessageContaining("transport.grpc.tls.admins");
             }
-            assertThat(command(port, shop, trust))
-                    .contains("a certificate that names [shop-client] may not change the cluster");
             assertThat(open.admin().members().number()).isEqualTo(before);
 
-            assertThat(command(port, operator, trust)).contains("s  n = 2, r = 1, w = 2");
+            try (DynamoClient client = DynamoClient.connect(client(port, operator, trust))) {
+                assertThat(client.admin()
+                                .change(quorum)
+                                .toCompletableFuture()
+                                .join()
+                                .quorum("s"))
+                        .isEqualTo(quorum);
+            }
             try (DynamoClient client = DynamoClient.connect(client(port, node, trust))) {
                 assertThat(client.admin().change(quorum))
                         .succeedsWithin(Duration.ofSeconds(20))
                         .isEqualTo(open.admin().members());
             }
         }
-    }
-
-    /** Changes N, R and W from the command line, and returns what it prints. */
-    private static String command(int port, Certificates own, Path trust) throws IOException {
-        Process command = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                        "-Ddynamo.client.tls.cert=" + own.cert(),
-                        "-Ddynamo.client.tls.key=" + own.key(),
-                        "-Ddynamo.client.tls.trust=" + trust,
-                        AdminCommand.class.getName(),
-                        "127.0.0.1:" + port,
-                        "quorum",
-                        "s",
-                        "2",
-                        "1",
-                        "2")
-                .redirectErrorStream(true)
-                .start();
-        return new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

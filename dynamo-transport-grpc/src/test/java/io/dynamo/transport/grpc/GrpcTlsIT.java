@@ -8,6 +8,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

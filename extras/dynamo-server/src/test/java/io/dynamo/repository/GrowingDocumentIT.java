@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a shell.
  */
 @Timeout(300)
+@Tag("deep")
 class GrowingDocumentIT {
 
     private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();

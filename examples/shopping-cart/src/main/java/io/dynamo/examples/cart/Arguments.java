@@ -16,14 +16,12 @@ record Arguments(Optional<Path> config, Optional<Integer> port, String host) {
 
     static final String USAGE = """
         Usage: java [-Ddynamo.KEY=VALUE ...] -jar shopping-cart.jar [--config FILE] [--port N] [--host ADDRESS]
-               java -jar shopping-cart.jar admin HOST:PORT [COMMAND]
 
           --config FILE    run one node of a real cluster, configured by this file; without it three nodes in this process
           --port N         the HTTP port, 0 to 65535, 0 for any free port; default: 8080 without --config,
                            else 8081 for the first member in the file, 8082 for the second, ...
           --host ADDRESS   the address to listen on; default: 127.0.0.1
           --help           print this text
-          admin            shows and changes a running cluster; without a command it lists all of them
 
         Every setting of a node can be given as a system property, for example -Ddynamo.storage.engine=rocksdb.
         """;

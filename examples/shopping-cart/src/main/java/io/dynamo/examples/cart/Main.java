@@ -3,7 +3,6 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
-import io.dynamo.client.AdminCommand;
 import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,10 +35,6 @@ public final class Main {
     public static void main(String[] args) {
         if (Arrays.asList(args).contains("--help")) {
             System.out.print(Arguments.USAGE);
-            return;
-        }
-        if (args.length > 0 && args[0].equals("admin")) {
-            AdminCommand.main(Arrays.copyOfRange(args, 1, args.length));
             return;
         }
         quietLibraries();

@@ -13,6 +13,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.testkit.ContinuousIntegration;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -120,8 +120,7 @@ class MainIT {
     @Test
     void portInUse_isToldInOneLine_exits1() {
         try (ServiceProcess first = ServiceProcess.start(directory, List.of(), "--port", "0")) {
-            first.client();
-            String port = first.output().replaceAll("(?s).*localhost:(\\d+)/.*", "$1");
+            String port = "" + first.port();
             try (ServiceProcess second = ServiceProcess.start(directory, List.of(), "--port", port)) {
                 assertThat(second.exitCode()).isEqualTo(1);
                 assertThat(second.output()).contains("port").doesNotContain("\tat ");

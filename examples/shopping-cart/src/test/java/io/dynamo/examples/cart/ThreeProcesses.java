@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Runs the three files in {@code conf/} as three processes on free ports, with gRPC and, by default, RocksDB. */
+/** Runs the three files in {@code conf/} as three processes on free ports, with gRPC and RocksDB. */
 final class ThreeProcesses implements AutoCloseable {
 
     static final List<String> IDS = List.of("a", "b", "c");
@@ -23,7 +23,12 @@ final class ThreeProcesses implements AutoCloseable {
     ThreeProcesses(Path directory, String... more) {
         this.directory = directory;
         this.more = List.of(more);
-        startAll();
+        try {
+            startAll();
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
+        }
     }
 
     void startAll() {
@@ -34,12 +39,6 @@ final class ThreeProcesses implements AutoCloseable {
     void start(String id) {
         launch(id);
         clients.put(id, processes.get(id).readyClient());
-    }
-
-    /** Starts one that will not serve; returns its exit status. */
-    int startInVain(String id) {
-        launch(id);
-        return processes.get(id).exitCode();
     }
 
     private void launch(String id) {
@@ -53,17 +52,12 @@ final class ThreeProcesses implements AutoCloseable {
     }
 
     void kill(String id) {
-        processes.get(id).kill();
+        processes.get(id).close();
     }
 
     /** It is there and says nothing. */
     void silence(String id) {
         processes.get(id).signal("STOP");
-    }
-
-    /** All at once: none has time to notice the others' end. */
-    void killAll() {
-        IDS.parallelStream().forEach(this::kill);
     }
 
     int stop(String id) {

@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes restart on their disks at other ports, and the others find them: on RocksDB and gRPC. */
+@Tag("deep")
 class NewAddressIT {
 
     private static final int KEYS = 50;

@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

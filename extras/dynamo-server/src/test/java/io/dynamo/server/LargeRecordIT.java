@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests records of one and two megabytes, between three nodes over real connections. */
+@Tag("deep")
 class LargeRecordIT {
 
     private static final List<String> IDS = List.of("a", "b", "c");

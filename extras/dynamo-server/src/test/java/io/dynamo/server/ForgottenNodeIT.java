@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,16 +8,20 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
+import io.dynamo.testkit.ChildProcess;
 import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that nodes that were never closed do not keep the process alive, because their threads are daemons. */
+@Tag("deep")
 class ForgottenNodeIT {
 
     private static final int NODES = 3;
@@ -27,31 +31,14 @@ class ForgottenNodeIT {
 
     @ParameterizedTest
     @CsvSource({"memory, in-process", "rocksdb, grpc"})
-    void process_thatNeverClosedItsNodes_ends(String engine, String transport) throws Exception {
+    void process_thatNeverClosedItsNodes_ends(String engine, String transport) {
         int port = FreePorts.inARow(NODES);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        classPath(),
-                        Forgetful.class.getName(),
-                        engine,
-                        transport,
-                        Integer.toString(port))
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output.txt").toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(ServiceProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .as("ends by itself")
-                    .isTrue();
-            assertThat(directory.resolve("output.txt"))
-                    .content()
+        List<String> arguments = List.of("-cp", classPath(), Forgetful.class.getName(), engine, transport, "" + port);
+        try (ChildProcess process = new ChildProcess(directory, ChildProcess.java(arguments))) {
+            assertThat(process.exitCode()).as(process::output).isZero();
+            assertThat(process.output())
                     .contains("read: one")
                     .contains("nodes that serve gRPC: " + (transport.equals("grpc") ? NODES : 0));
-            assertThat(process.exitValue()).isZero();
-        } finally {
-            process.destroyForcibly();
         }
     }
 
@@ -83,9 +70,17 @@ class ForgottenNodeIT {
                             .value()
                             .orElse("(nothing)"));
             long serving = IntStream.range(port, port + NODES)
-                    .filter(ServiceProcess::isListening)
+                    .filter(Forgetful::isListening)
                     .count();
             System.out.println("nodes that serve gRPC: " + serving);
+        }
+
+        private static boolean isListening(int port) {
+            try (Socket socket = new Socket("127.0.0.1", port)) {
+                return socket.isConnected();
+            } catch (IOException e) {
+                return false;
+            }
         }
     }
 }

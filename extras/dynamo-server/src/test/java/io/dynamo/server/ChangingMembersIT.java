@@ -1,10 +1,10 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
+import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -12,13 +12,17 @@ import io.dynamo.api.MemberChange;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.client.proto.Membership;
+import io.dynamo.client.proto.MembershipMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,19 +32,28 @@ import org.junit.jupiter.api.io.TempDir;
  * every node finds every acknowledged write, and no read in between is old. {@code -Dgrowing.members=12} grows further.
  */
 @Timeout(1_800)
+@Tag("deep")
+@Tag("nightly")
 class ChangingMembersIT {
 
     private static final String REMOVED = "removed from the cluster: node ";
-    private static final int MEMBERS_MAX = Integer.getInteger("growing.members", 5);
+    private static final int MEMBERS_MAX =
+            Integer.getInteger("growing.members", "nightly".equals(System.getProperty("test.tier")) ? 8 : 4);
 
     @TempDir
     private Path directory;
 
     @Test
     void changes_oneByOne_abortedOrAtOnce_loseNothing_andNodesThatMustNotReturnAreRefused() throws Exception {
-        try (Processes cluster = new Processes(1, directory, "-Ddynamo.request.timeout=5s");
-                DynamoClient one = DynamoClient.connect(cluster.address("a"));
-                SteadyAdds adds = new SteadyAdds(cluster, Duration.ofMillis(50));
+        try (Processes cluster = new Processes(directory, "request.timeout=5s", "cluster.ready-timeout=5s")) {
+            cluster.found("a");
+            changeUnderLoad(cluster);
+        }
+    }
+
+    private static void changeUnderLoad(Processes cluster) throws IOException {
+        try (DynamoClient one = DynamoClient.connect(cluster.address("a"));
+                CartLoad adds = new CartLoad(cluster, "changes", Duration.ofMillis(50));
                 MixedLoad mixed = new MixedLoad(one)) {
             adds.through("a");
             growAndShrinkToThree(cluster, adds);
@@ -50,54 +63,54 @@ class ChangingMembersIT {
 
             abortTheJoinOf("f", cluster, one.admin());
             assertMembers(cluster, "c", "a", "b", "c");
-            adds.assertNothingIsLost("a join is aborted");
+            adds.awaitNothingIsLost("a join is aborted");
 
             leaveDuringAJoin(cluster, one.admin());
-            adds.assertNothingIsLost("one leaves while another one joins");
+            adds.awaitNothingIsLost("one leaves while another one joins");
 
             notes.delete(
                     "deleted while b is away",
                     notes.get("deleted while b is away").context());
             assertThat(cluster.launch("b").exitCode()).isEqualTo(1);
-            assertThat(cluster.output("b")).contains("node b was refused: " + REMOVED + "b");
+            assertThat(cluster.process("b").output()).contains("node b was refused: " + REMOVED + "b");
             assertThat(notes.get("deleted while b is away").value()).isEmpty();
-            adds.assertNothingIsLost("a removed node starts on its old data");
+            adds.awaitNothingIsLost("a removed node starts on its old data");
 
             replace(cluster, "h", one.admin().change(MemberChange.replace("g", "h")));
-            cluster.forget("g");
-            adds.assertNothingIsLost("a node takes the place of another one");
+            cluster.kill("g");
+            adds.awaitNothingIsLost("a node takes the place of another one");
 
             startCopyOf("h", cluster);
-            awaitOutput(cluster, "copy", "refused by a: node h runs at " + cluster.address("h") + " as well");
-            awaitOutput(cluster, "a", "two processes run as node h");
-            adds.assertNothingIsLost("a node and its copy run");
+            cluster.process("copy").awaitOutput("refused by a: node h runs at " + cluster.address("h") + " as well");
+            cluster.process("a").awaitOutput("two processes run as node h");
+            adds.awaitNothingIsLost("a node and its copy run");
 
             cluster.kill("copy");
-            cluster.forget("h");
+            cluster.kill("h");
             CompletionStage<?> replaced = one.admin().change(MemberChange.replace("h", "i"));
             awaitMember(one.admin(), member -> member.id().equals("i"));
             replace(cluster, "i", one.admin().change(MemberChange.remove("h")).runAfterBoth(replaced, () -> {}));
-            adds.assertNothingIsLost("a dead node is replaced");
+            adds.awaitNothingIsLost("a dead node is replaced");
 
-            cluster.restartOneByOne();
-            adds.assertNothingIsLost("all restart, one after the other");
+            restartOneByOne(cluster);
+            adds.awaitNothingIsLost("all restart, one after the other");
 
             adds.stopThrough("c");
             leave(cluster, "i", "c");
-            adds.assertNothingIsLost("one process is left");
-            adds.assertHardlyAnyRefused();
+            adds.awaitNothingIsLost("one process is left");
+            adds.assertRefusedAtMost(0.001);
             mixed.assertAllWasRight();
         }
     }
 
-    private static void growAndShrinkToThree(Processes cluster, SteadyAdds adds) {
+    private static void growAndShrinkToThree(Processes cluster, CartLoad adds) {
         String[] more = IntStream.rangeClosed(4, MEMBERS_MAX)
                 .mapToObj(number -> "n" + number)
                 .toArray(String[]::new);
         join(cluster, "b", "c");
         join(cluster, more);
-        assertMembers(cluster, "a", cluster.ids().stream().sorted().toArray(String[]::new));
-        adds.assertNothingIsLost("from one process to " + MEMBERS_MAX);
+        assertMembers(cluster, "a", cluster.running().stream().sorted().toArray(String[]::new));
+        adds.awaitNothingIsLost("from one process to " + MEMBERS_MAX);
         leave(cluster, more);
     }
 
@@ -109,9 +122,9 @@ class ChangingMembersIT {
         cluster.join("g", "g", "c");
         awaitMember(admin, member -> member.id().equals("g"));
         cluster.launch("b");
-        cluster.awaitReady("g");
+        cluster.awaitServing("g");
         left.toCompletableFuture().join();
-        cluster.forget("b");
+        cluster.kill("b");
         assertMembers(cluster, "a", "a", "c", "g");
         assertMembers(cluster, "c", "a", "c", "g");
     }
@@ -123,15 +136,13 @@ class ChangingMembersIT {
     }
 
     private static void awaitMember(ClusterAdmin admin, Predicate<Member> wanted) {
-        Awaitility.await()
-                .atMost(ServiceProcess.PATIENCE)
-                .until(() -> admin.members().members().stream().anyMatch(wanted));
+        patiently("a member").until(() -> admin.members().members().stream().anyMatch(wanted));
     }
 
     private static void join(Processes cluster, String... ids) {
         for (String id : ids) {
             cluster.join(id, id, "a");
-            cluster.awaitReady(id);
+            cluster.awaitServing(id);
         }
     }
 
@@ -142,22 +153,21 @@ class ChangingMembersIT {
                         .change(MemberChange.leave(id))
                         .toCompletableFuture()
                         .join();
-                awaitOutput(cluster, id, REMOVED + id);
-                cluster.forget(id);
+                cluster.process(id).awaitOutput(REMOVED + id);
+                cluster.kill(id);
             }
         }
     }
 
     private static void abortTheJoinOf(String id, Processes cluster, ClusterAdmin admin) {
         cluster.join(id, id, "c");
-        Awaitility.await("the join begins")
-                .atMost(ServiceProcess.PATIENCE)
+        patiently("the join begins")
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> admin.members().phase() == Phase.COPYING);
         admin.change(MemberChange.abort()).toCompletableFuture().join();
         // The process ends only if its node hears of it while it opens. Later, the node stops and the process stays.
-        awaitOutput(cluster, id, REMOVED + id);
-        cluster.forget(id);
+        cluster.process(id).awaitOutput(REMOVED + id);
+        cluster.kill(id);
     }
 
     /** Members accept the process that reaches them first, so the copy starts when they have a link to the original. */
@@ -171,30 +181,25 @@ class ChangingMembersIT {
     }
 
     private static void awaitMissingAtTheOthers(Processes cluster, String id, int count) {
-        Awaitility.await()
-                .atMost(ServiceProcess.PATIENCE)
-                .untilAsserted(() -> assertThat(cluster.ids())
-                        .filteredOn(other -> !other.equals(id))
-                        .allSatisfy(other -> assertThat(cluster.client(other)
-                                        .get("/health")
-                                        .json()
-                                        .path("missing"))
-                                .hasSize(count)));
+        cluster.running().stream()
+                .filter(other -> !other.equals(id))
+                .forEach(other -> cluster.client(other).awaitHealth(health -> health.getMissingCount() == count));
     }
 
     private static void assertMembers(Processes cluster, String asked, String... ids) {
-        try (DynamoClient client = DynamoClient.connect(cluster.address(asked))) {
-            Awaitility.await().atMost(ServiceProcess.PATIENCE).untilAsserted(() -> {
-                Membership now = client.admin().members();
-                assertThat(now.phase()).isEqualTo(Phase.STABLE);
-                assertThat(now.members()).extracting(Member::id).containsExactly(ids);
-            });
-        }
+        patiently("the members at " + asked).untilAsserted(() -> {
+            Membership now = cluster.client(asked).members();
+            assertThat(now.getPhase()).isEqualTo(Membership.Phase.PHASE_STABLE);
+            assertThat(now.getMembersList()).extracting(MembershipMember::getId).containsExactly(ids);
+        });
     }
 
-    private static void awaitOutput(Processes cluster, String name, String text) {
-        Awaitility.await()
-                .atMost(ServiceProcess.PATIENCE)
-                .untilAsserted(() -> assertThat(cluster.output(name)).contains(text));
+    /** A rolling restart, as docs/growing.md describes it. */
+    private static void restartOneByOne(Processes cluster) {
+        for (String id : List.copyOf(cluster.running())) {
+            cluster.stop(id);
+            cluster.start(id);
+            cluster.client(id).awaitHealth(HealthResponse::getReady);
+        }
     }
 }

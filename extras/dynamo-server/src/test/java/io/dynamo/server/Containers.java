@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,11 +6,14 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
+import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.testkit.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -18,7 +21,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
@@ -27,24 +29,24 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /** Runs nodes in containers on a private network. The data of a node is in a volume, which outlives the container. */
-final class Containers implements RunningNodes, AutoCloseable {
+final class Containers implements Cluster, AutoCloseable {
 
     private static final String FIRST = "a";
-    private static final int HTTP_PORT = 8080;
+    private static final int PORT = 7101;
 
     /** The newest one is the first. */
     private final Deque<String> images = new ConcurrentLinkedDeque<>(List.of(new ImageFromDockerfile()
             .withFileFromPath("Dockerfile", Path.of("Dockerfile"))
             .withFileFromPath("conf", Path.of("conf"))
             .withFileFromPath("target/lib", Path.of("target", "lib"))
-            .withFileFromPath("target/shopping-cart.jar", Path.of("target", "shopping-cart.jar"))
+            .withFileFromPath("target/dynamo.jar", Path.of("target", "dynamo.jar"))
             .get()));
 
     private final DockerClient docker = DockerClientFactory.instance().client();
     private final Network network = privateNetwork();
     private final Network island = privateNetwork();
     private final Map<String, Node> running = new ConcurrentSkipListMap<>();
-    private final Map<String, RestClient> clients = new ConcurrentSkipListMap<>();
+    private final Map<String, NodeClient> clients = new ConcurrentSkipListMap<>();
     private final Queue<Node> made = new ConcurrentLinkedQueue<>();
     private final Set<String> volumes = new ConcurrentSkipListSet<>();
 
@@ -58,18 +60,18 @@ final class Containers implements RunningNodes, AutoCloseable {
             String volume = network.getId() + "-" + id;
             made.add(this);
             volumes.add(volume);
-            withExposedPorts(HTTP_PORT);
+            withExposedPorts(PORT);
             withEnv(
                     "JAVA_TOOL_OPTIONS",
                     "-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Ddynamo.request.timeout=5s");
             if (!id.equals(FIRST)) {
-                withEnv("SEED", FIRST + ":7101");
+                withEnv("SEED", FIRST + ":" + PORT);
             }
             Mount data =
                     new Mount().withType(MountType.VOLUME).withSource(volume).withTarget("/data");
             withCreateContainerCmdModifier(
                     command -> command.withHostName(id).getHostConfig().withMounts(List.of(data)));
-            waitingFor(Wait.forLogMessage(".*Ctrl-C stops\\s*", 1).withStartupTimeout(ServiceProcess.PATIENCE));
+            waitingFor(Wait.forLogMessage(".*" + DynamoJar.OPEN + "\\s*", 1).withStartupTimeout(ChildProcess.PATIENCE));
         }
 
         @Override
@@ -94,12 +96,12 @@ final class Containers implements RunningNodes, AutoCloseable {
     }
 
     @Override
-    public Set<String> ids() {
+    public Set<String> running() {
         return running.keySet();
     }
 
     @Override
-    public RestClient client(String id) {
+    public NodeClient client(String id) {
         return clients.get(id);
     }
 
@@ -108,28 +110,19 @@ final class Containers implements RunningNodes, AutoCloseable {
         Stream.of(ids).parallel().forEach(id -> {
             Node node = new Node(id);
             node.start();
-            RestClient client = new RestClient(node.getMappedPort(HTTP_PORT));
-            Awaitility.await("serving")
-                    .atMost(ServiceProcess.PATIENCE)
-                    .until(() -> client.get("/health/serving").status() == 200);
-            clients.put(id, client);
+            NodeClient client = new NodeClient(node.getHost() + ":" + node.getMappedPort(PORT));
+            client.awaitHealth(HealthResponse::getServing);
+            Optional.ofNullable(clients.put(id, client)).ifPresent(NodeClient::close);
             running.put(id, node);
         });
         awaitReady();
     }
 
-    private void awaitReady() {
-        Awaitility.await("ready")
-                .atMost(ServiceProcess.PATIENCE)
-                .until(() ->
-                        ids().stream().allMatch(id -> client(id).get("/health").status() == 200));
-    }
-
     /** Lets a node leave the cluster, and removes its container. */
     void leave(String id) throws IOException, InterruptedException {
-        String address = FIRST + ":7101";
+        String address = FIRST + ":" + PORT;
         ExecResult result =
-                running.get(FIRST).execInContainer("java", "-jar", "shopping-cart.jar", "admin", address, "leave", id);
+                running.get(FIRST).execInContainer("java", "-jar", "dynamo.jar", "--connect", address, "leave", id);
         assertThat(result.getExitCode()).as(result.toString()).isZero();
         kill(id);
     }
@@ -189,6 +182,7 @@ final class Containers implements RunningNodes, AutoCloseable {
 
     @Override
     public void close() {
+        clients.values().forEach(NodeClient::close);
         made.forEach(GenericContainer::stop);
         volumes.forEach(volume -> docker.removeVolumeCmd(volume).exec());
         images.forEach(image -> docker.removeImageCmd(image).withForce(true).exec());

@@ -1,8 +1,10 @@
-package io.dynamo.examples.cart;
+package io.dynamo.server;
 
+import io.dynamo.testkit.ContinuousIntegration;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.testcontainers.DockerClientFactory;
@@ -12,6 +14,7 @@ import org.testcontainers.DockerClientFactory;
  * clients write through all of them. After each step, every node finds every acknowledged write.
  */
 @Timeout(600)
+@Tag("deep")
 class ContainersIT {
 
     @BeforeAll
@@ -24,42 +27,42 @@ class ContainersIT {
     @Test
     void fiveNodes_changedKilledAndCutOff_loseNothing() throws Exception {
         try (Containers cluster = new Containers();
-                SteadyAdds adds = new SteadyAdds(cluster, Duration.ofMillis(200))) {
+                CartLoad adds = new CartLoad(cluster, "containers", Duration.ofMillis(200))) {
             cluster.start("a");
             adds.through("a");
             cluster.start("b", "c", "d", "e");
             List.of("b", "c", "d", "e").forEach(adds::through);
             adds.awaitMoreThrough("e");
-            adds.assertNothingIsLost("four nodes join the first");
+            adds.awaitNothingIsLost("four nodes join the first");
 
             adds.stopThrough("e");
             cluster.leave("e");
             cluster.start("f");
             adds.through("f");
-            adds.assertNothingIsLost("one leaves, another one joins");
+            adds.awaitNothingIsLost("one leaves, another one joins");
 
             cluster.kill("b");
             adds.awaitMoreThrough("a", "c");
             cluster.start("b");
-            adds.assertNothingIsLost("one is killed, and returns");
+            adds.awaitNothingIsLost("one is killed, and returns");
 
             cluster.pause("c");
             adds.awaitMoreThrough("a", "b");
             cluster.resume("c");
-            adds.assertNothingIsLost("one stands still");
+            adds.awaitNothingIsLost("one stands still");
 
             // They change their network one after the other, so each is alone for a moment and refuses requests.
             cluster.cutOff("d", "f");
             adds.awaitMoreThrough("a", "d");
             cluster.reconnect("d", "f");
-            adds.assertNothingIsLost("two are cut off, and both sides write");
+            adds.awaitNothingIsLost("two are cut off, and both sides write");
 
             cluster.makeNewerImage();
-            for (String id : List.copyOf(cluster.ids())) {
+            for (String id : List.copyOf(cluster.running())) {
                 cluster.stop(id);
                 cluster.start(id);
             }
-            adds.assertNothingIsLost("all get a newer image, one by one");
+            adds.awaitNothingIsLost("all get a newer image, one by one");
         }
     }
 }

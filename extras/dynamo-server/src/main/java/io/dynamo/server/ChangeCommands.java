@@ -1,0 +1,66 @@
+package io.dynamo.server;
+
+import io.dynamo.api.ClusterChange;
+import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreQuorum;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Parses the commands that change a cluster. {@code dynamo} makes the change; {@code dynamo plan} only shows it. */
+abstract class ChangeCommands {
+
+    abstract void run(ClusterChange change) throws ExecutionException, InterruptedException;
+
+    @Command(description = "Lets a new node join. Start it meanwhile, with the settings that this prints.")
+    void add(
+            @Parameters(paramLabel = "NEW", description = "The id of the new node.") String id,
+            @Option(names = "--weight", paramLabel = "WEIGHT", defaultValue = "1", description = "Its node.weight.")
+                    int weight,
+            @Option(names = "--zone", paramLabel = "ZONE", defaultValue = "", description = "Its node.zone.")
+                    String zone)
+            throws ExecutionException, InterruptedException {
+        run(MemberChange.join(id, weight, zone));
+    }
+
+    @Command(description = "Lets a member hand its partitions over. Stop it afterwards.")
+    void leave(@Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+            throws ExecutionException, InterruptedException {
+        run(MemberChange.leave(id));
+    }
+
+    @Command(description = "Gives the partitions of a member to a new node. Start that node meanwhile.")
+    void replace(
+            @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
+            @Parameters(paramLabel = "NEW", description = "The id of the new node.") String successor)
+            throws ExecutionException, InterruptedException {
+        run(MemberChange.replace(id, successor));
+    }
+
+    @Command(description = "Removes a dead member. Stop its process first.")
+    void remove(@Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+            throws ExecutionException, InterruptedException {
+        run(MemberChange.remove(id));
+    }
+
+    @Command(description = "Takes the current change back.")
+    void abort() throws ExecutionException, InterruptedException {
+        run(MemberChange.abort());
+    }
+
+    @Command(description = "Changes N, R and W of a store.")
+    void quorum(
+            @Option(
+                            names = "--store",
+                            paramLabel = "STORE",
+                            defaultValue = "",
+                            description = "Default: all stores that the configuration does not name.")
+                    String store,
+            @Parameters(paramLabel = "N", description = "The replicas of each key.") int n,
+            @Parameters(paramLabel = "R", description = "The replicas that must answer a read.") int r,
+            @Parameters(paramLabel = "W", description = "The replicas that must acknowledge a write.") int w)
+            throws ExecutionException, InterruptedException {
+        run(new StoreQuorum(store, n, r, w));
+    }
+}

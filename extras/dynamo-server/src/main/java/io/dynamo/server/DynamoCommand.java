@@ -1,0 +1,191 @@
+package io.dynamo.server;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterAdmin.Member;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.ClusterChange;
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.MemberChange;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.client.DynamoClient;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** Shows and changes a cluster through one of its members. Results go to standard output, progress to standard error. */
+@Command(
+        name = "dynamo",
+        description = "Runs a node, or shows and changes a cluster. A change returns when it has ended.",
+        footer = "%nWith TLS, set dynamo.client.tls.cert, .key and .trust to the names of your files.",
+        subcommands = {ServeCommand.class, PlanCommand.class})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class DynamoCommand extends ChangeCommands {
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--connect",
+            paramLabel = "HOST:PORT",
+            defaultValue = "127.0.0.1:7101",
+            description = "The address of any member. Default: ${DEFAULT-VALUE}.")
+    private String seed;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "Shows this help.")
+    boolean isHelpWanted;
+
+    @Option(
+            names = "-D",
+            paramLabel = "dynamo.NAME=VALUE",
+            scope = ScopeType.INHERIT,
+            description = "Overrides a setting, as it does before -jar.")
+    void override(Map<String, String> settings) {
+        settings.forEach((name, value) -> {
+            if (!name.startsWith("dynamo.")) {
+                throw new ParameterException(spec.commandLine(), "-D" + name + "; allowed: -Ddynamo.NAME=VALUE");
+            }
+            System.setProperty(name, value);
+        });
+    }
+
+    @Command(description = "Shows the members, and what moves now.")
+    void members() {
+        try (DynamoClient client = connect()) {
+            MembershipText.print(client.admin().members(), out());
+        }
+    }
+
+    @Command(description = "Shows N, R and W of the stores.")
+    void stores() {
+        try (DynamoClient client = connect()) {
+            printStores(client, client.admin().members());
+        }
+    }
+
+    @Command(description = "Lists the keys of a store.")
+    void keys(
+            @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
+            @Parameters(paramLabel = "PREFIX", defaultValue = "", description = "Only keys that begin with it.")
+                    String prefix) {
+        try (DynamoClient client = connect();
+                Stream<String> keys = store(client, store).keys()) {
+            // Ends early if the output goes to a program that wants no more.
+            keys.filter(key -> key.startsWith(prefix))
+                    .takeWhile(key -> !System.out.checkError())
+                    .forEach(out()::println);
+        }
+    }
+
+    @Command(description = "Shows the value of a key; siblings each on a line.")
+    int get(
+            @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
+            @Parameters(paramLabel = "KEY", description = "The key.") String key) {
+        try (DynamoClient client = connect()) {
+            List<String> values = store(client, store).get(key).siblings();
+            if (values.isEmpty()) {
+                err().println("not found");
+                return ExitCode.SOFTWARE;
+            }
+            values.forEach(out()::println);
+            return ExitCode.OK;
+        }
+    }
+
+    @Override
+    void run(ClusterChange change) throws ExecutionException, InterruptedException {
+        try (DynamoClient client = connect()) {
+            if (change instanceof MemberChange join && join.kind() == MemberChange.Kind.JOIN) {
+                printSettings(join, client.admin().members());
+            }
+            Membership after = changeWithProgress(client.admin(), change);
+            if (change instanceof StoreQuorum) {
+                printStores(client, after);
+            } else {
+                MembershipText.print(after, out());
+            }
+        }
+    }
+
+    private Membership changeWithProgress(ClusterAdmin admin, ClusterChange change)
+            throws ExecutionException, InterruptedException {
+        CompletableFuture<Membership> end = admin.change(change).toCompletableFuture();
+        while (true) {
+            try {
+                return end.get(1, TimeUnit.SECONDS);
+            } catch (TimeoutException e) {
+                Membership now = admin.members();
+                if (now.phase() != Phase.STABLE) {
+                    int copies =
+                            now.members().stream().mapToInt(Member::copying).sum();
+                    err().println(now.phase() + ": " + copies + " copies to go");
+                }
+            }
+        }
+    }
+
+    private void printSettings(MemberChange join, Membership now) {
+        if (now.members().stream().anyMatch(member -> member.id().equals(join.node()))) {
+            err().println(join.node() + " is a member already");
+            return;
+        }
+        out().println("Start the new node with the settings of the others, and these:");
+        out().println("  dynamo.node.id = " + join.node());
+        out().println("  dynamo.node.weight = " + join.weight());
+        out().println("  dynamo.node.zone = \"" + join.zone() + "\"");
+        out().println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
+    }
+
+    private void printStores(DynamoClient client, Membership membership) {
+        for (StoreQuorum quorum : membership.quorums()) {
+            String name = quorum.store().isEmpty() ? "(any other name)" : quorum.store();
+            String mode = client.isLastWriteWins(quorum.store()) ? "  last write wins" : "";
+            out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + mode);
+        }
+    }
+
+    private static Store<String> store(DynamoClient client, String name) {
+        return client.store(
+                name, Codec.utf8(), client.isLastWriteWins(name) ? Reconciler.lastWriteWins() : Reconciler.siblings());
+    }
+
+    /** Takes only the client's settings: those of a node may be set too, for every JVM of a container. */
+    DynamoClient connect() {
+        Map<String, String> settings = new LinkedHashMap<>();
+        DynamoConfig.empty().withSystemProperties().settings().forEach((name, setting) -> {
+            if (name.startsWith("client.")) {
+                settings.put(name, setting.text());
+            }
+        });
+        return DynamoClient.connect(DynamoConfig.of(settings).with("client.seeds", seed));
+    }
+
+    PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+}

@@ -1,0 +1,58 @@
+package io.dynamo.server;
+
+import io.dynamo.api.ClusterAdmin.Member;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Move;
+import io.dynamo.api.ClusterAdmin.Phase;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Prints the members of a cluster, and what moves between them. */
+final class MembershipText {
+
+    private static final double MEGABYTE = 1e6;
+
+    private MembershipText() {}
+
+    static void print(Membership membership, PrintWriter out) {
+        for (Member member : membership.members()) {
+            out.println(member.id() + "  " + (member.address().isEmpty() ? "not started yet" : member.address())
+                    + (member.zone().isEmpty() ? "" : "  " + member.zone())
+                    + (member.isLeaving() ? "  leaving" : "")
+                    + (member.copying() == 0 ? "" : "  has " + member.copying() + " partitions to copy"));
+        }
+        if (membership.phase() != Phase.STABLE) {
+            out.println(membership.phase() + ":");
+            byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + size(moves)));
+        }
+    }
+
+    /** Groups moves by the node that loses a copy and the node that gets it. */
+    private static Map<String, List<Move>> byRoute(List<Move> moves) {
+        Map<String, List<Move>> routes = new TreeMap<>();
+        for (Move move : moves) {
+            List<String> lost = new ArrayList<>(move.from());
+            lost.removeAll(move.to());
+            List<String> gained = new ArrayList<>(move.to());
+            gained.removeAll(move.from());
+            for (int i = 0; i < gained.size(); i++) {
+                String route = (i < lost.size() ? lost.get(i) + " -> " : "one more copy on ") + gained.get(i);
+                routes.computeIfAbsent(route, ignored -> new ArrayList<>()).add(move);
+            }
+        }
+        return routes;
+    }
+
+    private static String size(List<Move> moves) {
+        String partitions = moves.stream().map(Move::partition).distinct().count() + " partitions";
+        long keys = moves.stream().mapToLong(Move::keys).sum();
+        double megabytes = moves.stream().mapToLong(Move::bytes).sum() / MEGABYTE;
+        return keys == 0
+                ? partitions
+                : String.format(Locale.ROOT, "%s, about %d keys and %.1f MB", partitions, keys, megabytes);
+    }
+}

@@ -1,0 +1,24 @@
+package io.dynamo.server;
+
+import io.dynamo.api.ClusterChange;
+import io.dynamo.client.DynamoClient;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParentCommand;
+
+/** Shows the members and moves with which a change would begin. */
+@Command(name = "plan", description = "Shows what a change would move, and changes nothing.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class PlanCommand extends ChangeCommands {
+
+    @ParentCommand
+    private DynamoCommand dynamo;
+
+    @Override
+    void run(ClusterChange change) throws ExecutionException, InterruptedException {
+        try (DynamoClient client = dynamo.connect()) {
+            MembershipText.print(
+                    client.admin().plan(change).toCompletableFuture().get(), dynamo.out());
+        }
+    }
+}

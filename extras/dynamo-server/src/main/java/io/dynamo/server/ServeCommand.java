@@ -1,0 +1,70 @@
+package io.dynamo.server;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Runs one node until the process is stopped. */
+@Command(
+        name = "serve",
+        description = {
+            "Runs a node until Ctrl-C or SIGTERM stops it.",
+            "By default it listens on 127.0.0.1:7101, and keeps its data in ./data."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class ServeCommand implements Callable<Integer> {
+
+    /** Where a program differs from the library, which keeps a node in memory and out of the network. */
+    private static final Map<String, String> DEFAULTS =
+            Map.of("transport.type", "grpc", "storage.engine", "rocksdb", "storage.rocksdb.path", "data");
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--config", paramLabel = "FILE", description = "The node's settings: HOCON, JSON or properties.")
+    private @Nullable Path file;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        followMovedNodes();
+        PrintWriter out = spec.commandLine().getOut();
+        DynamoNode node = DynamoNode.open(config());
+        CountDownLatch closed = new CountDownLatch(1);
+        Runnable close = () -> {
+            node.close();
+            out.println("Node " + node.id() + " has stopped");
+            closed.countDown();
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(close, "close"));
+        out.println("Node " + node.id() + " is open; Ctrl-C stops it");
+        closed.await();
+        return ExitCode.OK;
+    }
+
+    private DynamoConfig config() {
+        DynamoConfig config = (file == null ? DynamoConfig.empty() : DynamoConfig.load(file)).withSystemProperties();
+        for (Map.Entry<String, String> setting : DEFAULTS.entrySet()) {
+            if (config.get(setting.getKey()).isEmpty()) {
+                config = config.with(setting.getKey(), setting.getValue());
+            }
+        }
+        return config;
+    }
+
+    /** Looks host names up again after a second: a container that starts again may have another address. */
+    private static void followMovedNodes() {
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+}

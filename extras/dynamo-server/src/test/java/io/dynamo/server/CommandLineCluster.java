@@ -1,0 +1,58 @@
+package io.dynamo.server;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.testkit.FreePorts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.stream.Stream;
+import picocli.CommandLine.Help;
+
+/** Runs a cluster on gRPC in this JVM, and the command line against its first node. */
+record CommandLineCluster(LocalCluster nodes, String seed) implements AutoCloseable {
+
+    /** What a command has returned and printed. */
+    record Run(int exitCode, String out, String err) {}
+
+    static CommandLineCluster open(int nodes, DynamoConfig config) {
+        int port = FreePorts.inARow(nodes);
+        return new CommandLineCluster(DynamoNode.local(nodes, onGrpc(config, port)), "127.0.0.1:" + port);
+    }
+
+    DynamoNode join(DynamoConfig config) {
+        return DynamoNode.open(onGrpc(config, FreePorts.inARow(1)).with("cluster.seeds.0", seed));
+    }
+
+    private static DynamoConfig onGrpc(DynamoConfig config, int port) {
+        return config.with("transport.type", "grpc")
+                .with("transport.grpc.port", port)
+                .with("cluster.partitions", 16)
+                .with("request.timeout", "5s");
+    }
+
+    Run run(String line) {
+        return run(line, new StringWriter());
+    }
+
+    Run run(String line, StringWriter out) {
+        return dynamo("--connect " + seed + " " + line, out);
+    }
+
+    static Run dynamo(String line, StringWriter out) {
+        StringWriter err = new StringWriter();
+        int exitCode = Main.commandLine()
+                .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(Stream.of(line.split(" "))
+                        .filter(word -> !word.isEmpty())
+                        .toArray(String[]::new));
+        return new Run(exitCode, out.toString(), err.toString());
+    }
+
+    @Override
+    public void close() {
+        nodes.close();
+    }
+}

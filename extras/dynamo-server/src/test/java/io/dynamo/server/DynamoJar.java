@@ -1,0 +1,33 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.testkit.ChildProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the packaged program. */
+final class DynamoJar {
+
+    /** What {@code serve} prints when its node is open. */
+    static final String OPEN = "is open; Ctrl-C stops it";
+
+    private static final Path JAR = Path.of("target", "dynamo.jar").toAbsolutePath();
+
+    private DynamoJar() {}
+
+    /** Returns the command, with settings as {@code NAME=VALUE} before {@code -jar}. */
+    static List<String> command(List<String> settings, String... arguments) {
+        assertThat(JAR).as("mvn package makes it").exists();
+        List<String> all = new ArrayList<>();
+        settings.forEach(setting -> all.add("-Ddynamo." + setting));
+        all.addAll(List.of("-jar", JAR.toString()));
+        all.addAll(List.of(arguments));
+        return ChildProcess.java(all);
+    }
+
+    static ChildProcess start(Path directory, List<String> settings, String... arguments) {
+        return new ChildProcess(directory, command(settings, arguments));
+    }
+}

@@ -1,0 +1,126 @@
+package io.dynamo.server;
+
+import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testkit.FreePorts;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
+
+/** Runs a cluster of {@code dynamo serve} processes on free ports. A process is named after its node. */
+final class Processes implements Cluster, AutoCloseable {
+
+    private final Path directory;
+    private final List<String> shared;
+    private final Set<String> running = new ConcurrentSkipListSet<>();
+    private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
+    private final Map<String, List<String>> settings = new ConcurrentSkipListMap<>();
+    private final Map<String, ChildProcess> processes = new ConcurrentSkipListMap<>();
+    private final Map<String, NodeClient> clients = new ConcurrentSkipListMap<>();
+
+    /** Starts nothing yet. The settings of all nodes are given as {@code NAME=VALUE}. */
+    Processes(Path directory, String... shared) {
+        this.directory = directory;
+        this.shared = List.of(shared);
+    }
+
+    /** Starts the first members. */
+    void found(String... ids) {
+        List<String> members = new ArrayList<>();
+        for (int i = 0; i < ids.length; i++) {
+            members.add("cluster.members." + i + ".id=" + ids[i]);
+            members.add("cluster.members." + i + ".port=" + port(ids[i]));
+        }
+        Stream.of(ids).forEach(id -> configure(id, id, members));
+        start(ids);
+    }
+
+    /** Launches a new process, whose node joins the cluster of a seed. */
+    void join(String name, String id, String seed) {
+        configure(name, id, List.of("cluster.seeds.0=" + address(seed)));
+        launch(name);
+    }
+
+    private void configure(String name, String id, List<String> cluster) {
+        List<String> all = new ArrayList<>(shared);
+        all.addAll(cluster);
+        all.addAll(List.of("node.id=" + id, "transport.grpc.port=" + port(name), "storage.rocksdb.path=" + data(name)));
+        settings.put(name, all);
+    }
+
+    /** Launches processes at the same time, and waits until they serve. */
+    void start(String... ids) {
+        Stream.of(ids).forEach(this::launch);
+        Stream.of(ids).forEach(this::awaitServing);
+    }
+
+    /** Launches a process with the settings that it had before, on the data that it has. */
+    ChildProcess launch(String name) {
+        processes.put(name, DynamoJar.start(directory, settings.get(name), "serve"));
+        return process(name);
+    }
+
+    void awaitServing(String id) {
+        process(id).awaitOutput(DynamoJar.OPEN);
+        // A new channel, as the old one may wait long before it connects again.
+        NodeClient old = clients.put(id, new NodeClient(address(id)));
+        if (old != null) {
+            old.close();
+        }
+        client(id).awaitHealth(HealthResponse::getServing);
+        running.add(id);
+    }
+
+    /** Sends SIGKILL to all at once, so that none has time to notice the end of another. */
+    void kill(String... names) {
+        running.removeAll(List.of(names));
+        ChildProcess.kill(Stream.of(names).map(this::process).toList());
+    }
+
+    /** Sends SIGTERM. */
+    void stop(String id) {
+        running.remove(id);
+        process(id).stop();
+    }
+
+    @Override
+    public Set<String> running() {
+        return running;
+    }
+
+    @Override
+    public NodeClient client(String id) {
+        return clients.get(id);
+    }
+
+    ChildProcess process(String name) {
+        return processes.get(name);
+    }
+
+    Path data(String name) {
+        return directory.resolve("data-" + name);
+    }
+
+    String address(String name) {
+        return "127.0.0.1:" + port(name);
+    }
+
+    private int port(String name) {
+        return ports.computeIfAbsent(name, ignored -> FreePorts.inARow(1));
+    }
+
+    /** Prints the logs, which the build shows if the test has failed. */
+    @Override
+    public void close() {
+        clients.values().forEach(NodeClient::close);
+        processes.forEach((name, process) -> {
+            process.close();
+            System.out.println("Log of " + name + ":\n" + process.output());
+        });
+    }
+}

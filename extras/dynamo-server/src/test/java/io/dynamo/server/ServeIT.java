@@ -1,0 +1,115 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.testkit.Certificates;
+import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the packaged program with one node. */
+class ServeIT {
+
+    private final int port = FreePorts.inARow(1);
+    private final String address = "127.0.0.1:" + port;
+    private final List<String> onPort = List.of("transport.grpc.port=" + port, "request.timeout=10s");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void serve_withoutAFile_keepsItsDataOnDisk_andAnswersACommand() {
+        try (ChildProcess node =
+                DynamoJar.start(directory, List.of(), "serve", "-Ddynamo.transport.grpc.port=" + port)) {
+            node.awaitOutput(DynamoJar.OPEN);
+            assertThat(directory.resolve("data/db")).isNotEmptyDirectory();
+
+            assertThat(output(0, List.of(), "--connect", address, "members").lines())
+                    .containsExactly("a  " + address);
+
+            node.stop();
+            assertThat(node.output().lines()).last().isEqualTo("Node a has stopped");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void serve_stoppedByCtrlC_closesItsNode_andFindsItsDataAgain() {
+        List<String> command = ChildProcess.interruptible(DynamoJar.command(onPort, "serve"));
+        try (ChildProcess first = new ChildProcess(directory, command);
+                NodeClient client = new NodeClient(address)) {
+            first.awaitOutput(DynamoJar.OPEN);
+            client.add("alice", "book");
+            first.signal("INT");
+
+            assertThat(first.exitCode()).as("128 + SIGINT").isEqualTo(130);
+            assertThat(first.output()).endsWith("Node a has stopped\n").doesNotContain("WARN", "ERROR");
+        }
+        try (ChildProcess second = new ChildProcess(directory, command);
+                NodeClient client = new NodeClient(address)) {
+            second.awaitOutput(DynamoJar.OPEN);
+            assertThat(client.get("alice").items()).containsExactly("book");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void serve_withWrongSettings_namesEachWithItsPlace() throws IOException {
+        Files.writeString(directory.resolve("wrong.conf"), "dynamo {\n  quorom.n = 3\n}\n");
+
+        assertThat(output(1, List.of("seed=1"), "serve", "--config", "wrong.conf", "-Ddynamo.quorum.r=x"))
+                .contains("quorom.n", "wrong.conf: 2", "-Ddynamo.seed", "-Ddynamo.quorum.r");
+    }
+
+    @Test
+    @Tag("deep")
+    void serve_onAPortInUse_namesThePort() throws IOException {
+        try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+            assertThat(output(1, onPort, "serve")).contains("" + port);
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void change_withTls_needsACertificateThatTheNodeAllows() throws Exception {
+        Certificates own = Certificates.make(directory, "node", "a");
+        Certificates shop = Certificates.make(directory, "shop", "shop-client");
+        Certificates operator = Certificates.make(directory, "operator", "operator-3");
+        Path trust = Certificates.trust(directory.resolve("trust"), own, shop, operator);
+        List<String> settings = new ArrayList<>(onPort);
+        settings.addAll(tls("transport.grpc", own, trust));
+        settings.add("transport.grpc.tls.admins=operator-3");
+        String[] change = {"--connect", address, "quorum", "2", "1", "2"};
+
+        try (ChildProcess node = DynamoJar.start(directory, settings, "serve")) {
+            node.awaitOutput(DynamoJar.OPEN);
+
+            assertThat(output(1, tls("client", shop, trust), change))
+                    .contains("a certificate that names [shop-client] may not change the cluster");
+            assertThat(output(0, tls("client", operator, trust), change)).contains("n = 2, r = 1, w = 2");
+        }
+    }
+
+    private static List<String> tls(String prefix, Certificates own, Path trust) {
+        return List.of(
+                prefix + ".tls.cert=" + own.cert(), prefix + ".tls.key=" + own.key(), prefix + ".tls.trust=" + trust);
+    }
+
+    /** Runs the program to its end, which must come with this code and without a stack trace. */
+    private String output(int exitCode, List<String> settings, String... arguments) {
+        try (ChildProcess program = DynamoJar.start(directory, settings, arguments)) {
+            assertThat(program.exitCode()).as(program::output).isEqualTo(exitCode);
+            assertThat(program.output()).doesNotContain("\tat ");
+            return program.output();
+        }
+    }
+}

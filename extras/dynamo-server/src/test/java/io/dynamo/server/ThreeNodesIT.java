@@ -1,0 +1,48 @@
+package io.dynamo.server;
+
+import static io.dynamo.testkit.ChildProcess.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.testkit.FreePorts;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests core and both plug-ins together: three nodes on gRPC and RocksDB, in this JVM. */
+class ThreeNodesIT {
+
+    @Test
+    void writes_surviveTheDeathOfOneNode_andARestartOfAll(@TempDir Path directory) {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("storage.engine", "rocksdb")
+                .with("storage.rocksdb.path", directory)
+                .with("transport.type", "grpc")
+                .with("transport.grpc.port", FreePorts.inARow(3))
+                .with("request.timeout", "10s");
+        try (LocalCluster cluster = DynamoNode.local(3, config)) {
+            notes(cluster.node("a")).put("before", "three", Context.none(), Option.w(3));
+            cluster.kill("b");
+            patiently("b is missed")
+                    .until(() -> cluster.node("c").health().missing().contains("b"));
+            notes(cluster.node("c")).put("during", "two", Context.none());
+        }
+        try (LocalCluster cluster = DynamoNode.local(3, config)) {
+            for (DynamoNode node : cluster.nodes()) {
+                assertThat(notes(node).get("before").siblings()).containsExactly("three");
+                assertThat(notes(node).get("during").siblings()).containsExactly("two");
+            }
+        }
+    }
+
+    private static Store<String> notes(DynamoNode node) {
+        return node.store("notes", Codec.utf8(), Reconciler.siblings());
+    }
+}

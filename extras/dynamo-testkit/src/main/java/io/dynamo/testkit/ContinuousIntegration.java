@@ -1,0 +1,22 @@
+package io.dynamo.testkit;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Assumptions;
+
+/** Skips a test that needs a missing program, unless the variable {@code CI} is set: such a build must not skip tests. */
+public final class ContinuousIntegration {
+
+    private ContinuousIntegration() {}
+
+    /** Services set it to true or 1, or to their name; a person who does not want that sets it to false. */
+    static boolean isOn(@Nullable String variable) {
+        return variable != null && !variable.isBlank() && !variable.trim().equalsIgnoreCase("false");
+    }
+
+    /** Skips the test. If {@code CI} is set, the test fails. */
+    @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns
+    public static <T> T skip(String reason) {
+        return isOn(System.getenv("CI")) ? Assertions.fail(reason) : Assumptions.abort(reason);
+    }
+}
