@@ -82,6 +82,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <useBaseVersion>true</useBaseVersion>
+              <silent>true</silent>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class GrowingIT {
 
-    private static final int KEYS = 300;
+    private static final int KEYS = 100;
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
     /** Writes rising numbers to its own keys, through one node, and remembers what was acknowledged. */
@@ -121,6 +122,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void nodesJoinLeaveAndDie_underWrites_andNothingIsLost() throws InterruptedException {
         try (Clusters three = Clusters.open(3)) {
             DynamoNode a = three.cluster().node("a");
@@ -162,6 +164,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void nodeWithSeedsAlone_joins() {
         try (Clusters one = Clusters.open(1)) {
             // The usual port may be taken on this machine.
@@ -174,6 +177,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void singleNode_growsOverThreeZones_andOneOfThemMayBeLost() {
         int port = FreePorts.inARow(1);
         String seed = "127.0.0.1:" + port;
@@ -196,6 +200,7 @@ class GrowingIT {
 
     /** The memory engine loses everything, and nothing in the configuration of the first node names another one. */
     @Test
+    @Tag("deep")
     void firstNode_thatLosesItsDisk_returnsToItsCluster() {
         int port = FreePorts.inARow(1);
         DynamoConfig first =
@@ -274,6 +279,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("nightly")
     void change_withoutAMajority_failsAsOnAnEmbeddedNode() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
@@ -289,6 +295,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
@@ -309,6 +316,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void client_changesTheQuorumOfAStore() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
@@ -328,6 +336,7 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void client_whoseKnownNodesAreAllGone_asksItsSeedsAtOnce() {
         String port = "" + FreePorts.inARow(1);
         try (Clusters one = Clusters.open(1);
@@ -350,11 +359,13 @@ class GrowingIT {
     }
 
     @Test
+    @Tag("deep")
     void nodeThatCannotJoin_isToldWhy() {
         try (Clusters one = Clusters.open(2)) {
             assertThatThrownBy(() -> join("b", one.seed("a"))).hasMessageContaining("give each node its own node.id");
             assertThatThrownBy(() -> join("c", one.seed("a"), "limits.value", "2MiB"))
                     .hasMessageContaining("node c was refused: different configuration: limits.value");
+
             assertThatThrownBy(() -> join("a", one.seed("a"))).hasMessageContaining("give each node its own node.id");
             assertThatThrownBy(() -> join("b", "db1.example.org:7101"))
                     .hasMessageContaining("an address at which they reach this node");

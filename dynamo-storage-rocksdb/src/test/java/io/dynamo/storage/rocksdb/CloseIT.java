@@ -10,6 +10,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +33,10 @@ class CloseIT {
     private Path temporary;
 
     @Test
+    @Tag("deep")
+    @Tag("nightly")
     void closeUnderLoad_repeated_losesNothingAcknowledgedAndCrashesNever() throws Exception {
-        int rounds = Integer.getInteger("dynamo.closes", 20);
+        int rounds = Integer.getInteger("dynamo.closes", Tier.size(10, 500));
         ExecutorService pool = Executors.newFixedThreadPool(8);
         AtomicInteger acknowledged = new AtomicInteger();
         try {

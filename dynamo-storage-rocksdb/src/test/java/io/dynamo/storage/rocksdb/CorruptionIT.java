@@ -8,16 +8,20 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damages table files: a read must fail, and never return a wrong value or a missing key. */
 @Timeout(240)
+@Tag("deep")
+@Tag("nightly")
 class CorruptionIT {
 
     private static final int KEYS = 1_000;
@@ -41,7 +45,7 @@ class CorruptionIT {
         List<Path> tables = Engines.files(whole, ".sst");
         assertThat(tables).isNotEmpty();
         int noticed = 0;
-        int flips = Integer.getInteger("dynamo.flips", 25);
+        int flips = Integer.getInteger("dynamo.flips", Tier.size(25, 250));
         for (int i = 0; i < flips; i++) {
             Path damaged = Engines.copy(whole, temporary.resolve("damaged" + i));
             Path table = damaged.resolve("db")

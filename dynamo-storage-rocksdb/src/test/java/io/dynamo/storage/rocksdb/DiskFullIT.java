@@ -12,12 +12,14 @@ import io.dynamo.spi.WriteBatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills the disk, using a small file system. Needs the permission to mount one. */
 @Timeout(120)
+@Tag("deep")
 class DiskFullIT {
 
     @TempDir

@@ -9,6 +9,7 @@ import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.ChildProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -58,18 +59,12 @@ final class Engines {
         return text.getBytes(UTF_8);
     }
 
-    /** Another process on the same class path. */
-    static ProcessBuilder java(Path temporary, Class<?> main, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+    /** Starts another process on the same class path, with its own temporary directory. */
+    static ChildProcess java(Path directory, Path temporary, Class<?> main, String... arguments) {
+        List<String> all = new ArrayList<>(
+                List.of("-Djava.io.tmpdir=" + temporary, "-cp", System.getProperty("java.class.path"), main.getName()));
+        all.addAll(List.of(arguments));
+        return new ChildProcess(directory, ChildProcess.java(all));
     }
 
     /** Runs a command, and returns whether it has succeeded. */

@@ -3,9 +3,11 @@ package io.dynamo.storage.rocksdb;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests under concurrency that {@link NativeCallGuard} lets no call run while or after a native handle is closed. */
+@Tag("deep")
 class GuardConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 10);

@@ -5,18 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
+import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testkit.Tier;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,17 +25,22 @@ import org.junit.jupiter.api.io.TempDir;
  * no files are left over.
  */
 @Timeout(1_800)
+@Tag("deep")
+@Tag("nightly")
 class KillIT {
 
     /** The library, its lock, and what a process killed while unpacking or checking leaves. */
     private static final int FILES_MAX = 4;
+
+    /** The exit code after SIGKILL. */
+    private static final int KILLED = 128 + 9;
 
     @TempDir
     private Path temporary;
 
     @Test
     void killed_again_keepsEveryAcknowledgedWrite() throws Exception {
-        int kills = Integer.getInteger("dynamo.kills", 10);
+        int kills = Integer.getInteger("dynamo.kills", Tier.size(6, 100));
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
         System.out.println("KillIT: replay with -Ddynamo.seed=" + seed);
         Random random = new Random(seed);
@@ -61,45 +65,23 @@ class KillIT {
         assertThat(acknowledged).isNotEmpty();
     }
 
-    private static List<String> runAndKill(Path data, Path temp, String name, Random random) throws Exception {
-        Process process =
-                Engines.java(temp, KilledProcess.class, data.toString(), name).start();
-        try {
-            InputStream out = process.getInputStream();
-            CompletableFuture<String> read = new CompletableFuture<>();
-            CompletableFuture<Boolean> first = new CompletableFuture<>();
-            Thread reader = new Thread(() -> read.complete(readAll(out, first)));
-            reader.setDaemon(true);
-            reader.start();
-            if (random.nextInt(4) > 0) {
-                first.get(60, TimeUnit.SECONDS);
+    /** Returns the keys whose writes were acknowledged. */
+    private List<String> runAndKill(Path data, Path temp, String name, Random random) throws InterruptedException {
+        ChildProcess process = Engines.java(temporary, temp, KilledProcess.class, data.toString(), name);
+        try (process) {
+            // One in four of the later ones dies somewhere in its start.
+            if (name.equals("run0") || random.nextInt(4) > 0) {
+                process.awaitOutput(name + "-0-0\n");
             }
-            // One in four dies somewhere in its start.
-            assertThat(process.waitFor(random.nextInt(400), TimeUnit.MILLISECONDS))
-                    .as("ended by itself")
-                    .isFalse();
-            process.destroyForcibly().waitFor();
-            String text = read.get(60, TimeUnit.SECONDS);
-            // What follows the last line end was cut off by the kill.
-            return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-        } finally {
-            process.destroyForcibly();
+            Thread.sleep(random.nextInt(400));
         }
-    }
-
-    private static String readAll(InputStream in, CompletableFuture<Boolean> first) {
-        StringBuilder all = new StringBuilder();
-        byte[] buffer = new byte[8192];
-        try {
-            for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                all.append(new String(buffer, 0, n, StandardCharsets.US_ASCII));
-                first.complete(true);
-            }
-        } catch (IOException e) {
-            // The pipe of a killed process: what was read counts.
-        }
-        first.complete(false);
-        return all.toString();
+        assertThat(process.exitCode()).as(process::output).isEqualTo(KILLED);
+        String text = process.output();
+        // What follows the last line end was cut off by the kill.
+        return text.substring(0, text.lastIndexOf('\n') + 1)
+                .lines()
+                .filter(line -> line.startsWith(name + "-"))
+                .toList();
     }
 
     private static void assertValue(StorageEngine engine, String key) {

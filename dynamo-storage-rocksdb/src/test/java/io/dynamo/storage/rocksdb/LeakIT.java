@@ -7,15 +7,19 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testkit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,14 +37,18 @@ class LeakIT {
     private static final long KIB_PER_OPEN_MAX = 50;
 
     @Test
+    @Tag("nightly")
+    @Tag("deep")
     void openAndClose_manyTimes_leaksNoMemory() throws Exception {
         Assumptions.assumeTrue(Files.exists(Path.of("/proc/self/status")), "no /proc: resident memory cannot be read");
-        int opens = Integer.getInteger("dynamo.opens", 100);
-        Process process = Engines.java(
-                        temporary, Opener.class, temporary.resolve("data").toString(), "" + opens)
-                .start();
-        String answer = new String(process.getInputStream().readAllBytes()).trim();
-        assertThat(process.waitFor()).isZero();
+        int opens = Integer.getInteger("dynamo.opens", Tier.size(100, 1_000));
+        String answer;
+        try (ChildProcess process = Engines.java(temporary, temporary, Opener.class, "data", "" + opens)) {
+            assertThat(process.exitCode(Duration.ofMinutes(25)))
+                    .as(process::output)
+                    .isZero();
+            answer = process.output().lines().reduce((earlier, later) -> later).orElseThrow();
+        }
         List<Long> samples = Stream.of(answer.split(" ")).map(Long::parseLong).toList();
         double grown = kibPerOpen(samples);
         System.out.println(

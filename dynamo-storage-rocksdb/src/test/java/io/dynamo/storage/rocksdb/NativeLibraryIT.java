@@ -1,16 +1,18 @@
 package io.dynamo.storage.rocksdb;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.spi.StorageException;
+import io.dynamo.testkit.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loads RocksDB in a process whose temporary directory allows no programs. Needs the permission to mount one. */
+@Tag("deep")
 class NativeLibraryIT {
 
     @TempDir
@@ -22,12 +24,9 @@ class NativeLibraryIT {
         assumeTrue(
                 Engines.run("mount", "-t", "tmpfs", "-o", "noexec", "tmpfs", noexec.toString()),
                 "skipped: this user may not mount a file system");
-        try {
-            Process process =
-                    Engines.java(noexec, OpenTwice.class, directory.toString()).start();
-            assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-                    .contains("set storage.rocksdb.native-directory");
-            assertThat(process.waitFor()).isZero();
+        try (ChildProcess process = Engines.java(directory, noexec, OpenTwice.class, directory.toString())) {
+            assertThat(process.exitCode()).as(process::output).isZero();
+            assertThat(process.output()).contains("set storage.rocksdb.native-directory");
         } finally {
             assertThat(Engines.run("umount", "-l", noexec.toString())).isTrue();
         }

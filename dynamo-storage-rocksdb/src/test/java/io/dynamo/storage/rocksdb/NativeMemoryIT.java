@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class NativeMemoryIT {
     private Path directory;
 
     @Test
+    @Tag("deep")
     void cacheAndBuffers_ofAllSpacesTogether_stayWithinTheSettings() {
         try (StorageEngine engine = Engines.open(directory, "block-cache", "4MiB", "write-buffer", "4MiB")) {
             long most = 0;

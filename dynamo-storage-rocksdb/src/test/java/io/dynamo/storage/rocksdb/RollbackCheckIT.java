@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * engine runs, as after a crash.
  */
 @Timeout(120)
+@Tag("deep")
 class RollbackCheckIT {
 
     private static final int WRITES = 600;
@@ -35,20 +38,26 @@ class RollbackCheckIT {
     private Path temporary;
 
     private Path crashed;
-    private final List<Long> logLengths = new ArrayList<>();
+    private static final List<Long> LOG_LENGTHS = new ArrayList<>();
+    private static Path original;
 
-    @BeforeEach
-    void leaveSixHundredSyncedWritesInTheLog() throws Exception {
-        Path running = temporary.resolve("running");
+    @BeforeAll
+    static void leaveSixHundredSyncedWritesInTheLog(@TempDir Path shared) throws Exception {
+        Path running = shared.resolve("running");
         try (StorageEngine engine = Engines.open(running)) {
-            logLengths.add(Files.size(Engines.lastLog(running)));
+            LOG_LENGTHS.add(Files.size(Engines.lastLog(running)));
             for (int i = 0; i < WRITES; i++) {
                 Engines.write(
                         engine, new WriteBatch().put(KeySpace.RECORDS, bytes("k" + i), new byte[100]), Durability.SYNC);
-                logLengths.add(Files.size(Engines.lastLog(running)));
+                LOG_LENGTHS.add(Files.size(Engines.lastLog(running)));
             }
-            crashed = Engines.copy(running, temporary.resolve("crashed"));
+            original = Engines.copy(running, shared.resolve("crashed"));
         }
+    }
+
+    @BeforeEach
+    void copyThem() throws IOException {
+        crashed = Engines.copy(original, temporary.resolve("crashed"));
     }
 
     @Test
@@ -61,7 +70,7 @@ class RollbackCheckIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 500})
     void logCutAtAWrite_isReportedAtEachOpen_untilAcknowledged(int lost) throws Exception {
-        Engines.cut(Engines.lastLog(crashed), logLengths.get(WRITES - lost));
+        Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES - lost));
         for (int attempt = 0; attempt < 3; attempt++) {
             try (StorageEngine engine = Engines.open(crashed)) {
                 assertThat(engine.detectedRollback())
@@ -84,7 +93,7 @@ class RollbackCheckIT {
 
     @Test
     void rollback_notAcknowledged_isReportedAgainAfterLaterWrites() throws Exception {
-        Engines.cut(Engines.lastLog(crashed), logLengths.get(WRITES - 10));
+        Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES - 10));
         try (StorageEngine engine = Engines.open(crashed)) {
             Engines.write(engine, new WriteBatch().put(KeySpace.META, bytes("m"), bytes("1")), Durability.SYNC);
         }
@@ -110,15 +119,15 @@ class RollbackCheckIT {
 
     @Test
     void logCutWithinAWrite_isTold() throws Exception {
-        Engines.cut(Engines.lastLog(crashed), logLengths.get(WRITES) - 5);
+        Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES) - 5);
         assertRolledBack("went back in time: 1 ");
     }
 
     @Test
     void logZeroedAtTheEnd_isTold() throws Exception {
         Path log = Engines.lastLog(crashed);
-        Engines.cut(log, logLengths.get(WRITES - 20));
-        Engines.cut(log, logLengths.get(WRITES));
+        Engines.cut(log, LOG_LENGTHS.get(WRITES - 20));
+        Engines.cut(log, LOG_LENGTHS.get(WRITES));
         assertRolledBack("went back in time: 20 ");
     }
 
@@ -133,8 +142,8 @@ class RollbackCheckIT {
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
         System.out.println("RollbackCheckIT: replay with -Ddynamo.seed=" + seed);
         Random random = new Random(seed);
-        long start = logLengths.get(0);
-        long length = logLengths.get(WRITES) - start;
+        long start = LOG_LENGTHS.get(0);
+        long length = LOG_LENGTHS.get(WRITES) - start;
         for (int i = 0; i < Integer.getInteger("dynamo.flips", 20); i++) {
             Path damaged = Engines.copy(crashed, temporary.resolve("flip" + i));
             long at = start + random.nextInt((int) length);
@@ -152,7 +161,7 @@ class RollbackCheckIT {
     @Test
     void logRecordTurnedIntoARecycledOne_isRefusedInsteadOfTurningInCircles() throws Exception {
         // The type byte of a record's header: checksum 4, length 2, type 1. RocksDB alone never returns.
-        Engines.flipBit(Engines.lastLog(crashed), logLengths.get(10) + 6);
+        Engines.flipBit(Engines.lastLog(crashed), LOG_LENGTHS.get(10) + 6);
         assertRefused("which this engine never writes");
     }
 
@@ -255,7 +264,7 @@ class RollbackCheckIT {
     @Test
     void oneSlotTornAndLogCut_isStillTold() throws Exception {
         Engines.flipBit(crashed.resolve("sequence"), 20);
-        Engines.cut(Engines.lastLog(crashed), logLengths.get(WRITES - 10));
+        Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES - 10));
         assertRolledBack("went back in time");
     }
 

@@ -10,12 +10,14 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log warns of what holds up a change of members, and of nothing else. */
 class ChangeLogIT {
 
     @Test
+    @Tag("nightly")
     void record_thatIsTooLongToBeCopied_isAWarning() {
         DynamoConfig config = DynamoConfig.empty()
                 .with("transport.type", "grpc")
@@ -45,6 +47,7 @@ class ChangeLogIT {
     }
 
     @Test
+    @Tag("deep")
     void silence_ofAMemberThatHasLeft_isNoWarning() {
         try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("transport.type", "grpc"));
                 CapturedLog log = new CapturedLog("io.dynamo.core")) {

@@ -18,14 +18,28 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that with TLS a client needs a certificate too, which need not contain a node id. */
+@Tag("deep")
 class ClientTlsIT {
 
+    private static Certificates node;
+    private static Certificates shop;
+    private static Certificates operator;
+
     @TempDir
-    Path folder;
+    static Path folder;
+
+    @BeforeAll
+    static void makeCertificates() throws Exception {
+        node = Certificates.make(folder, "node", "a");
+        shop = Certificates.make(folder, "shop", "shop-client");
+        operator = Certificates.make(folder, "operator", "operator-3");
+    }
 
     private static DynamoConfig client(int port, Certificates own, Path trust) {
         return DynamoConfig.of(Map.of(
@@ -54,14 +68,11 @@ class ClientTlsIT {
 
     @Test
     void clientWithATrustedCertificate_isServed_othersAreNot() throws Exception {
-        Certificates node = Certificates.make(folder, "node", "a");
-        Certificates friend = Certificates.make(folder, "friend", "till-7");
-        Certificates stranger = Certificates.make(folder, "stranger", "till-8");
-        Path trustOfNode = Certificates.trust(folder.resolve("node.trust"), node, friend);
+        Path trustOfNode = Certificates.trust(folder.resolve("node.trust"), node, shop);
         Path trustOfClients = Certificates.trust(folder.resolve("clients.trust"), node);
         int port = FreePorts.inARow(1);
         try (DynamoNode open = DynamoNode.open(node(port, node, trustOfNode))) {
-            try (DynamoClient client = DynamoClient.connect(client(port, friend, trustOfClients))) {
+            try (DynamoClient client = DynamoClient.connect(client(port, shop, trustOfClients))) {
                 Store<String> store = client.store("s", Codec.utf8(), Reconciler.siblings());
                 store.put("k", "v", Context.none());
                 assertThat(store.get("k").value()).contains("v");
@@ -70,7 +81,7 @@ class ClientTlsIT {
                             .get("k")
                             .value())
                     .contains("v");
-            assertThatThrownBy(() -> DynamoClient.connect(client(port, stranger, trustOfClients)))
+            assertThatThrownBy(() -> DynamoClient.connect(client(port, operator, trustOfClients)))
                     .isInstanceOf(QuorumException.class);
             assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + port))
                     .isInstanceOf(QuorumException.class)
@@ -80,9 +91,6 @@ class ClientTlsIT {
 
     @Test
     void change_needsTheCertificateOfAMember_orOneThatTheNodesAllow() throws Exception {
-        Certificates node = Certificates.make(folder, "node", "a");
-        Certificates shop = Certificates.make(folder, "shop", "shop-client");
-        Certificates operator = Certificates.make(folder, "operator", "operator-3");
         Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
         int port = FreePorts.inARow(1);
         StoreQuorum quorum = new StoreQuorum("s", 2, 1, 2);

@@ -3,13 +3,16 @@ package io.dynamo.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.spi.Address;
+import io.dynamo.testkit.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host name is resolved anew at each attempt to connect. Only a JVM of its own can have its own host names. */
+@Tag("deep")
 class HostNameIT {
 
     @TempDir
@@ -18,23 +21,15 @@ class HostNameIT {
     @Test
     void hostThatGetsAnotherAddress_isReached() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving\n");
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-Dsun.net.inetaddr.ttl=0",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        HostNameIT.class.getName(),
-                        hosts.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-        } finally {
-            process.destroyForcibly();
+        List<String> command = ChildProcess.java(List.of(
+                "-Djdk.net.hosts.file=" + hosts,
+                "-Dsun.net.inetaddr.ttl=0",
+                "-cp",
+                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                HostNameIT.class.getName(),
+                hosts.toString()));
+        try (ChildProcess process = new ChildProcess(directory, command)) {
+            assertThat(process.exitCode()).as(process::output).isZero();
         }
     }
 

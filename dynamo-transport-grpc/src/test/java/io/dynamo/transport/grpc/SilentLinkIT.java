@@ -16,6 +16,7 @@ import io.dynamo.testkit.FreePorts;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class SilentLinkIT {
 
     @Test
+    @Tag("nightly")
     void connectionThatFellSilent_isGivenUpWithAReasonAndReplaced() throws Exception {
         Traffic traffic = new Traffic();
         try (CapturedLog log = new CapturedLog();
@@ -80,6 +82,7 @@ class SilentLinkIT {
     }
 
     @Test
+    @Tag("deep")
     void nodeThatAcceptsAndNeverSpeaks_isGivenUpByClients() throws Exception {
         int port = FreePorts.inARow(1);
         try (SilentProxy between = new SilentProxy(port);

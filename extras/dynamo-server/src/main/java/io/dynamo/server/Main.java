@@ -1,7 +1,7 @@
 package io.dynamo.server;
 
-import java.io.UncheckedIOException;
 import io.dynamo.api.DynamoException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;

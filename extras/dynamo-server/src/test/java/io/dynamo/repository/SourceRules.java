@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.lang.model.element.Modifier;
@@ -60,17 +61,39 @@ final class SourceRules {
      * @param mayWait whether it serves integration tests alone, which wait for a real world
      */
     static List<String> violations(String path, String source, boolean mayWait) {
-        List<String> found = new ArrayList<>(TextRules.violations(path, source));
-        long lines = source.lines().filter(NO_CODE.asPredicate().negate()).count();
-        if (lines > FILE_LINES_MAX) {
-            found.add("%s: %d lines of code, at most %d: split the file by subject"
-                    .formatted(path, lines, FILE_LINES_MAX));
-        }
+        return violations(Map.of(path, source), mayWait ? Set.of(path) : Set.of());
+    }
+
+    /**
+     * Returns what is wrong with any of these sources. One task parses them all, as a compiler is slow to set up.
+     *
+     * @param sources by path
+     * @param mayWait the paths of those that serve integration tests alone
+     */
+    static List<String> violations(Map<String, String> sources, Set<String> mayWait) {
+        List<String> found = new ArrayList<>();
+        List<Source> files = new ArrayList<>();
+        sources.forEach((path, source) -> {
+            files.add(new Source(path, source));
+            found.addAll(TextRules.violations(path, source));
+            long lines = source.lines().filter(NO_CODE.asPredicate().negate()).count();
+            if (lines > FILE_LINES_MAX) {
+                found.add("%s: %d lines of code, at most %d: split the file by subject"
+                        .formatted(path, lines, FILE_LINES_MAX));
+            }
+        });
         JavacTask task = (JavacTask) ToolProvider.getSystemJavaCompiler()
-                .getTask(null, null, problem -> {}, List.of("-proc:none"), null, List.of(new Source(path, source)));
+                .getTask(null, null, problem -> {}, List.of("-proc:none"), null, files);
         try {
             for (CompilationUnitTree unit : task.parse()) {
-                new Scan(path, mayWait, unit, Trees.instance(task).getSourcePositions(), found).scan(unit, null);
+                String path = unit.getSourceFile().toUri().getPath().substring(1);
+                new Scan(
+                                path,
+                                mayWait.contains(path),
+                                unit,
+                                Trees.instance(task).getSourcePositions(),
+                                found)
+                        .scan(unit, null);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -34,8 +34,7 @@ class SourceRulesTest {
                 found.addAll(TextRules.violations(name, Repository.read(file)));
             }
         }
-        Set<String> mayWait = TestHelpers.servingOnlyITs(sources);
-        sources.forEach((name, source) -> found.addAll(SourceRules.violations(name, source, mayWait.contains(name))));
+        found.addAll(SourceRules.violations(sources, TestHelpers.servingOnlyITs(sources)));
         assertThat(sources).as("sources read").hasSizeGreaterThan(10);
         assertThat(found).isEmpty();
     }

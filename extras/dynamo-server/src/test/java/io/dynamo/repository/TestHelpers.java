@@ -54,7 +54,8 @@ final class TestHelpers {
         return sources.entrySet().stream()
                 .filter(other ->
                         other.getKey().startsWith(tests) && !other.getKey().equals(path))
-                .filter(other -> name.matcher(other.getValue()).find())
+                .filter(other -> other.getValue().contains(parts.group(2))
+                        && name.matcher(other.getValue()).find())
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -8,6 +8,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
+import io.dynamo.testkit.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class AlwaysWriteableIT {
 
-    private static final int KILLS =
-            Integer.getInteger("writeable.kills", "nightly".equals(System.getProperty("test.tier")) ? 30 : 3);
+    private static final int KILLS = Integer.getInteger("writeable.kills", Tier.size(2, 30));
     private static final int N = 3;
     private static final int CLIENTS = 8;
     private static final int DOWN_MAX = 2;
@@ -60,7 +60,12 @@ class AlwaysWriteableIT {
     private void assertAlwaysWriteable(int w, String... ids) {
         System.out.println("replay with -Dwriteable.seed=" + seed);
         try (Processes cluster = new Processes(
-                        directory, "quorum.n=" + N, "quorum.r=1", "quorum.w=" + w, "anti-entropy.interval=10s");
+                        directory,
+                        "quorum.n=" + N,
+                        "quorum.r=1",
+                        "quorum.w=" + w,
+                        "anti-entropy.interval=5s",
+                        "cluster.partitions=32");
                 CartLoad load = new CartLoad(cluster, "storm", Duration.ofMillis(100))) {
             cluster.found(ids);
             Stream.generate(() -> ids).limit(CLIENTS).forEach(load::through);

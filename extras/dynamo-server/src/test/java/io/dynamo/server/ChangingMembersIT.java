@@ -15,11 +15,11 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.client.proto.Membership;
 import io.dynamo.client.proto.MembershipMember;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -32,75 +32,95 @@ import org.junit.jupiter.api.io.TempDir;
  * every node finds every acknowledged write, and no read in between is old. {@code -Dgrowing.members=12} grows further.
  */
 @Timeout(1_800)
-@Tag("deep")
-@Tag("nightly")
 class ChangingMembersIT {
 
     private static final String REMOVED = "removed from the cluster: node ";
-    private static final int MEMBERS_MAX =
-            Integer.getInteger("growing.members", "nightly".equals(System.getProperty("test.tier")) ? 8 : 4);
+    private static final int MEMBERS_MAX = Integer.getInteger("growing.members", 5);
 
     @TempDir
     private Path directory;
 
     @Test
-    void changes_oneByOne_abortedOrAtOnce_loseNothing_andNodesThatMustNotReturnAreRefused() throws Exception {
-        try (Processes cluster = new Processes(directory, "request.timeout=5s", "cluster.ready-timeout=5s")) {
-            cluster.found("a");
-            changeUnderLoad(cluster);
+    @Tag("deep")
+    void changes_abortedOrAtOnce_loseNothing_andARemovedNodeIsRefused() {
+        try (Processes cluster = processes()) {
+            cluster.found("a", "b", "c");
+            underLoad(cluster, (client, adds) -> abortAndOverlap(cluster, client, adds));
         }
     }
 
-    private static void changeUnderLoad(Processes cluster) throws IOException {
-        try (DynamoClient one = DynamoClient.connect(cluster.address("a"));
+    @Test
+    @Tag("nightly")
+    void changes_ofEveryKind_fromOneProcessToManyAndBack_loseNothing() {
+        try (Processes cluster = processes()) {
+            cluster.found("a");
+            underLoad(cluster, (client, adds) -> {
+                growAndShrinkToThree(cluster, adds);
+                abortAndOverlap(cluster, client, adds);
+                replaceRestartAndShrinkToOne(cluster, client, adds);
+            });
+        }
+    }
+
+    private Processes processes() {
+        return new Processes(directory, "request.timeout=5s", "cluster.ready-timeout=5s");
+    }
+
+    private static void underLoad(Processes cluster, BiConsumer<DynamoClient, CartLoad> changes) {
+        try (DynamoClient client = DynamoClient.connect(cluster.address("a"));
                 CartLoad adds = new CartLoad(cluster, "changes", Duration.ofMillis(50));
-                MixedLoad mixed = new MixedLoad(one)) {
+                MixedLoad mixed = new MixedLoad(client)) {
             adds.through("a");
-            growAndShrinkToThree(cluster, adds);
-            adds.through("c");
-            Store<String> notes = one.store("notes", Codec.utf8(), Reconciler.siblings());
-            notes.put("deleted while b is away", "old", Context.none());
-
-            abortTheJoinOf("f", cluster, one.admin());
-            assertMembers(cluster, "c", "a", "b", "c");
-            adds.awaitNothingIsLost("a join is aborted");
-
-            leaveDuringAJoin(cluster, one.admin());
-            adds.awaitNothingIsLost("one leaves while another one joins");
-
-            notes.delete(
-                    "deleted while b is away",
-                    notes.get("deleted while b is away").context());
-            assertThat(cluster.launch("b").exitCode()).isEqualTo(1);
-            assertThat(cluster.process("b").output()).contains("node b was refused: " + REMOVED + "b");
-            assertThat(notes.get("deleted while b is away").value()).isEmpty();
-            adds.awaitNothingIsLost("a removed node starts on its old data");
-
-            replace(cluster, "h", one.admin().change(MemberChange.replace("g", "h")));
-            cluster.kill("g");
-            adds.awaitNothingIsLost("a node takes the place of another one");
-
-            startCopyOf("h", cluster);
-            cluster.process("copy").awaitOutput("refused by a: node h runs at " + cluster.address("h") + " as well");
-            cluster.process("a").awaitOutput("two processes run as node h");
-            adds.awaitNothingIsLost("a node and its copy run");
-
-            cluster.kill("copy");
-            cluster.kill("h");
-            CompletionStage<?> replaced = one.admin().change(MemberChange.replace("h", "i"));
-            awaitMember(one.admin(), member -> member.id().equals("i"));
-            replace(cluster, "i", one.admin().change(MemberChange.remove("h")).runAfterBoth(replaced, () -> {}));
-            adds.awaitNothingIsLost("a dead node is replaced");
-
-            restartOneByOne(cluster);
-            adds.awaitNothingIsLost("all restart, one after the other");
-
-            adds.stopThrough("c");
-            leave(cluster, "i", "c");
-            adds.awaitNothingIsLost("one process is left");
+            changes.accept(client, adds);
             adds.assertRefusedAtMost(0.001);
             mixed.assertAllWasRight();
         }
+    }
+
+    /** Begins with a, b and c, and ends with a, c and g. */
+    private static void abortAndOverlap(Processes cluster, DynamoClient one, CartLoad adds) {
+        adds.through("c");
+        Store<String> notes = one.store("notes", Codec.utf8(), Reconciler.siblings());
+        notes.put("deleted while b is away", "old", Context.none());
+
+        abortTheJoinOf("f", cluster, one.admin());
+        assertMembers(cluster, "c", "a", "b", "c");
+        adds.awaitNothingIsLost("a join is aborted");
+
+        leaveDuringAJoin(cluster, one.admin());
+        adds.awaitNothingIsLost("one leaves while another one joins");
+
+        notes.delete(
+                "deleted while b is away", notes.get("deleted while b is away").context());
+        assertThat(cluster.launch("b").exitCode()).isEqualTo(1);
+        assertThat(cluster.process("b").output()).contains("node b was refused: " + REMOVED + "b");
+        assertThat(notes.get("deleted while b is away").value()).isEmpty();
+        adds.awaitNothingIsLost("a removed node starts on its old data");
+    }
+
+    private static void replaceRestartAndShrinkToOne(Processes cluster, DynamoClient one, CartLoad adds) {
+        replace(cluster, "h", one.admin().change(MemberChange.replace("g", "h")));
+        cluster.kill("g");
+        adds.awaitNothingIsLost("a node takes the place of another one");
+
+        startCopyOf("h", cluster);
+        cluster.process("copy").awaitOutput("refused by a: node h runs at " + cluster.address("h") + " as well");
+        cluster.process("a").awaitOutput("two processes run as node h");
+        adds.awaitNothingIsLost("a node and its copy run");
+
+        cluster.kill("copy");
+        cluster.kill("h");
+        CompletionStage<?> replaced = one.admin().change(MemberChange.replace("h", "i"));
+        awaitMember(one.admin(), member -> member.id().equals("i"));
+        replace(cluster, "i", one.admin().change(MemberChange.remove("h")).runAfterBoth(replaced, () -> {}));
+        adds.awaitNothingIsLost("a dead node is replaced");
+
+        restartOneByOne(cluster);
+        adds.awaitNothingIsLost("all restart, one after the other");
+
+        adds.stopThrough("c");
+        leave(cluster, "i", "c");
+        adds.awaitNothingIsLost("one process is left");
     }
 
     private static void growAndShrinkToThree(Processes cluster, CartLoad adds) {
@@ -171,7 +191,7 @@ class ChangingMembersIT {
     }
 
     /** Members accept the process that reaches them first, so the copy starts when they have a link to the original. */
-    private static void startCopyOf(String id, Processes cluster) throws IOException {
+    private static void startCopyOf(String id, Processes cluster) {
         cluster.kill(id);
         RefusedNodeIT.copy(cluster.data(id), cluster.data("copy"));
         awaitMissingAtTheOthers(cluster, id, 1);

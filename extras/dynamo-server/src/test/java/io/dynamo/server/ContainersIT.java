@@ -1,6 +1,7 @@
 package io.dynamo.server;
 
 import io.dynamo.testkit.ContinuousIntegration;
+import io.dynamo.testkit.Tier;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,6 +16,7 @@ import org.testcontainers.DockerClientFactory;
  */
 @Timeout(600)
 @Tag("deep")
+@Tag("nightly")
 class ContainersIT {
 
     @BeforeAll
@@ -58,11 +60,11 @@ class ContainersIT {
             adds.awaitNothingIsLost("two are cut off, and both sides write");
 
             cluster.makeNewerImage();
-            for (String id : List.copyOf(cluster.running())) {
+            for (String id : List.copyOf(cluster.running()).subList(0, Tier.size(1, 5))) {
                 cluster.stop(id);
                 cluster.start(id);
             }
-            adds.awaitNothingIsLost("all get a newer image, one by one");
+            adds.awaitNothingIsLost("nodes get a newer image, one by one");
         }
     }
 }

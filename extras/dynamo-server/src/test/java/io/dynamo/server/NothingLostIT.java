@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.testkit.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -13,13 +14,12 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that no acknowledged add is lost when processes are killed: 64 clients, 20 carts, three processes. */
-@Tag("deep")
 @Tag("nightly")
 class NothingLostIT {
 
     private static final String[] IDS = {"a", "b", "c"};
     private static final int CLIENTS = 64;
-    private static final int ITEMS = "nightly".equals(System.getProperty("test.tier")) ? 10_000 : 1_000;
+    private static final int ITEMS = Tier.size(1_000, 10_000);
 
     private static Processes cluster;
     private CartLoad load;
@@ -63,6 +63,7 @@ class NothingLostIT {
     }
 
     @Test
+    @Tag("deep")
     void adds_allNodesKilledAtOnceHalfWay_noAcknowledgedOneIsLost() {
         cluster.kill(IDS);
         cluster.start(IDS);
@@ -71,6 +72,7 @@ class NothingLostIT {
     }
 
     @Test
+    @Tag("deep")
     void adds_twoOfThreeKilledHalfWay_whatTheThirdRefusedIsNowhere() {
         load.excuseFor(Duration.ofDays(1));
         cluster.kill("b", "c");

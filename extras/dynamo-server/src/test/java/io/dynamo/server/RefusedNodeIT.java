@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.testkit.ChildProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,11 +113,13 @@ class RefusedNodeIT {
         return cluster.process("b").output();
     }
 
-    static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file).toString()));
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

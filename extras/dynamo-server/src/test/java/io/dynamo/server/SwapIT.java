@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that changing one setting is enough to change the storage engine of a real cluster. */
-@Tag("deep")
+@Tag("nightly")
 class SwapIT {
 
     @Test

@@ -78,7 +78,12 @@ public class ChildProcess implements AutoCloseable {
 
     /** Waits for the end of the process, and returns its exit code. */
     public final int exitCode() {
-        assertThat(process.onExit()).as(this::output).succeedsWithin(PATIENCE);
+        return exitCode(PATIENCE);
+    }
+
+    /** Does the same for a process that may take longer than {@link #PATIENCE}. */
+    public final int exitCode(Duration limit) {
+        assertThat(process.onExit()).as(this::output).succeedsWithin(limit);
         return process.exitValue();
     }
 

@@ -1,42 +1,70 @@
 package io.dynamo.testkit;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
  * Finds free ports for nodes that a test starts, and perhaps restarts.
  *
  * <p>The ports lie below the range that systems use for outgoing connections (from 32768 or 49152). A free port of that
- * range could be taken by a connection before the node listens on it.
+ * range could be taken by a connection before the node listens on it. No port is given out twice, not even by two JVMs:
+ * a JVM claims a block of ports by listening on the first one until it ends.
  */
 public final class FreePorts {
 
     private static final int FIRST = 20_000;
-    private static final int COUNT = 12_000;
-    /** Begins anywhere, as several builds may run on one machine; no port is given out twice in a process. */
-    private static final AtomicInteger NEXT =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
+    private static final int END = 32_000;
+    private static final int BLOCK = 100;
+    private static final FreePorts OF_THIS_JVM = new FreePorts();
 
-    private FreePorts() {}
+    // Keeps the sockets from the garbage collector, which would close them.
+    @SuppressWarnings("ModifiedButNotUsed")
+    private final List<ServerSocket> claims = new ArrayList<>();
+
+    private int next = FIRST;
+    private int blockEnd = FIRST;
+
+    FreePorts() {}
 
     /**
-     * Some ports in a row that were all free a moment ago.
+     * Finds ports in a row that were all free a moment ago.
      *
-     * @param count how many
+     * @param count how many, fewer than 100
      * @return the first
      */
     public static int inARow(int count) {
-        for (int tries = 0; tries < 100; tries++) {
-            int first = FIRST + Math.floorMod(NEXT.getAndAdd(count), COUNT - count);
-            if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
+        return OF_THIS_JVM.take(count);
+    }
+
+    synchronized int take(int count) {
+        while (true) {
+            while (next + count > blockEnd) {
+                claimNextBlock();
+            }
+            int first = next;
+            next += count;
+            if (IntStream.range(first, next).allMatch(FreePorts::isFree)) {
                 return first;
             }
         }
-        throw new IllegalStateException(
-                "no " + count + " free ports in a row from " + FIRST + " to " + (FIRST + COUNT));
+    }
+
+    private void claimNextBlock() {
+        if (blockEnd == END) {
+            throw new IllegalStateException("too few free ports in a row from " + FIRST + " to " + END);
+        }
+        int first = blockEnd;
+        blockEnd += BLOCK;
+        try {
+            claims.add(new ServerSocket(first, 1, InetAddress.getLoopbackAddress()));
+            next = first + 1;
+        } catch (IOException claimedByAnother) {
+            next = blockEnd;
+        }
     }
 
     private static boolean isFree(int port) {

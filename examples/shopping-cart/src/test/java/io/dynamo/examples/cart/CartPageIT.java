@@ -14,6 +14,7 @@ import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.testkit.ContinuousIntegration;
+import io.dynamo.testkit.Tier;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,17 +22,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the web page in a browser, on the real server with three nodes. Saves screenshots in
  * {@code target/screenshots}.
  */
+@Tag("deep")
 class CartPageIT {
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
@@ -66,6 +70,15 @@ class CartPageIT {
                                 "--disable-sync")));
     }
 
+    static Stream<Object[]> screens() {
+        return Stream.of(
+                        new Object[] {1280, 800, ColorScheme.LIGHT},
+                        new Object[] {390, 844, ColorScheme.DARK},
+                        new Object[] {1280, 800, ColorScheme.DARK},
+                        new Object[] {390, 844, ColorScheme.LIGHT})
+                .limit(Tier.size(2, 4));
+    }
+
     /** Where {@code .ci/setup} looks for it, too. */
     private static Path require(String command) {
         for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
@@ -94,7 +107,8 @@ class CartPageIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"1280, 800, LIGHT", "1280, 800, DARK", "390, 844, LIGHT", "390, 844, DARK"})
+    @MethodSource("screens")
+    @Tag("nightly")
     void bothSidesOfAnOldContext_becomeSiblingsAndMerge(int width, int height, ColorScheme scheme) {
         String name = width + "-" + scheme.name().toLowerCase(java.util.Locale.ROOT);
         try (BrowserContext context = context(width, height, scheme)) {
@@ -151,7 +165,8 @@ class CartPageIT {
 
     /** A stopped node misses writes; the other nodes hand them over when it returns. */
     @ParameterizedTest
-    @CsvSource({"1280, 800, LIGHT", "1280, 800, DARK", "390, 844, LIGHT", "390, 844, DARK"})
+    @MethodSource("screens")
+    @Tag("nightly")
     void stoppedNode_isMissedWritesWhatItMisses_andGetsItWhenItIsStarted(int width, int height, ColorScheme scheme) {
         String name = width + "-" + scheme.name().toLowerCase(java.util.Locale.ROOT);
         try (BrowserContext context = context(width, height, scheme)) {

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("deep")
     void carts_surviveTheDeathOfOneNodeAndARestartOfAll() {
         add("before", IDS, 30);
         assertThat(acknowledged).hasSize(30);
@@ -59,6 +61,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("nightly")
     void writes_withTwoOfThreeDead_failInTimeAndSayWhatIsKnown() {
         add("before", IDS, 3);
         Answer seen = cluster.client("a").get("/carts/" + CART);
@@ -85,6 +88,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("nightly")
     void writes_withTwoOfThreeSilent_failInTimeAndSayWhatIsKnown() {
         add("before", IDS, 3);
         Answer seen = cluster.client("a").get("/carts/" + CART);

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that end neither their requests nor the answers fill no heap, however large those are. */
+@Tag("nightly")
 class UnfinishedRequestsIT {
 
     private static final int CONNECTIONS = 300;
