@@ -3,6 +3,7 @@ package io.dynamo.testkit.sim;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -443,6 +444,11 @@ public final class SimulatedCluster {
      */
     public String traceHash() {
         return network.trace().hex();
+    }
+
+    /** Shows an observer every frame that a node sends from now on. Replaces an earlier observer. */
+    public void observeFrames(Consumer<Frame> observer) {
+        network.tap((from, to, frame) -> observer.accept(frame));
     }
 
     /** Tells whether a node is still paused, or a disk still has a backlog. */

@@ -1,13 +1,18 @@
-package io.dynamo.core.ring;
+package io.dynamo.examples.benchmarks;
 
-import io.dynamo.core.ring.PartitionStrategies.Layout;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.ClusterState.Phase;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.examples.benchmarks.PartitionStrategies.Layout;
+import io.dynamo.spi.Address;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Compares the partitioning strategies of the paper (Dynamo §6.2) for {@code docs/performance.md}. */
-final class RingFigures {
+public final class RingFigures {
 
     static final int NODES = 30;
     static final int N = 3;
@@ -49,7 +54,8 @@ final class RingFigures {
      */
     static double efficiency(int strategy, int entries) {
         if (strategy == 3) {
-            return efficiency(PartitionStrategies.equalPartitions(Placement.of(Members.equal(NODES), entries)));
+            return efficiency(
+                    PartitionStrategies.equalPartitions(founded(NODES, entries).owners()));
         }
         double sum = 0;
         for (int seed = 0; seed < DRAWS; seed++) {
@@ -79,15 +85,26 @@ final class RingFigures {
 
     private static void joins() {
         System.out.println("strategy,members after the join,copies moved / fair share of the new member");
-        Placement placement = Placement.of(Members.equal(1), PARTITIONS);
+        ClusterState state = founded(1, PARTITIONS);
         for (int members = 2; members <= NODES; members++) {
-            Placement next = Rebalancing.of(placement, Members.equal(members), List.of(3));
+            Layout before = PartitionStrategies.equalPartitions(state.owners());
+            state = state.join(member(members - 1));
+            while (state.phase() != Phase.STABLE) {
+                state = state.advance();
+            }
             print(1, members, moved(tokens(members - 1), tokens(members), members));
-            Layout before = PartitionStrategies.equalPartitions(placement);
-            Layout after = PartitionStrategies.equalPartitions(next);
-            print(3, members, moved(before, after, members));
-            placement = next;
+            print(3, members, moved(before, PartitionStrategies.equalPartitions(state.owners()), members));
         }
+    }
+
+    static ClusterState founded(int members, int partitions) {
+        return ClusterState.first(
+                IntStream.range(0, members).mapToObj(RingFigures::member).toList(), partitions, N);
+    }
+
+    private static Member member(int number) {
+        String id = String.format(Locale.ROOT, "node-%02d", number);
+        return new Member(id, new Address(id, 1), 1, "", Standing.JOINED);
     }
 
     private static void print(int strategy, int x, double y) {

@@ -1,5 +1,7 @@
-package io.dynamo.core.ring;
+package io.dynamo.examples.benchmarks;
 
+import io.dynamo.core.ring.Placement;
+import io.dynamo.core.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,13 +11,13 @@ import java.util.random.RandomGenerator;
  * The three partitioning strategies that the paper compares (Dynamo §6.2, Figure 8), for measurements. Clusters use the
  * third one, {@link Placement}.
  */
-public final class PartitionStrategies {
+final class PartitionStrategies {
 
     private PartitionStrategies() {}
 
     /** Maps keys to nodes under one strategy. */
     @FunctionalInterface
-    public interface Layout {
+    interface Layout {
 
         /**
          * Returns the nodes that store a key.
@@ -38,7 +40,7 @@ public final class PartitionStrategies {
      * @param random draws the tokens
      * @return the layout
      */
-    public static Layout randomTokens(int nodes, int tokensEach, RandomGenerator random) {
+    static Layout randomTokens(int nodes, int tokensEach, RandomGenerator random) {
         List<Token> tokens = draw(nodes, tokensEach, random);
         return (position, n) -> walk(tokens, firstAfter(tokens, position), n);
     }
@@ -52,8 +54,7 @@ public final class PartitionStrategies {
      * @param random draws the tokens
      * @return the layout
      */
-    public static Layout randomTokensAndEqualPartitions(
-            int nodes, int tokensEach, int partitions, RandomGenerator random) {
+    static Layout randomTokensAndEqualPartitions(int nodes, int tokensEach, int partitions, RandomGenerator random) {
         List<Token> tokens = draw(nodes, tokensEach, random);
         int[] first = new int[partitions];
         for (int p = 0; p < partitions; p++) {
@@ -68,7 +69,7 @@ public final class PartitionStrategies {
      * @param placement the assignment
      * @return the layout
      */
-    public static Layout equalPartitions(Placement placement) {
+    static Layout equalPartitions(Placement placement) {
         return (position, n) ->
                 Arrays.copyOf(placement.preferenceList(Ring.partition(position, placement.partitions())), n);
     }

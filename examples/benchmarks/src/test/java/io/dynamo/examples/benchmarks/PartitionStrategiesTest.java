@@ -1,8 +1,8 @@
-package io.dynamo.core.ring;
+package io.dynamo.examples.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.core.ring.PartitionStrategies.Layout;
+import io.dynamo.examples.benchmarks.PartitionStrategies.Layout;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class PartitionStrategiesTest {
         Layout[] layouts = {
             PartitionStrategies.randomTokens(5, 3, random),
             PartitionStrategies.randomTokensAndEqualPartitions(5, 3, 100, random),
-            PartitionStrategies.equalPartitions(Placement.of(Members.equal(5), 100)),
+            PartitionStrategies.equalPartitions(RingFigures.founded(5, 100).owners()),
         };
         for (Layout layout : layouts) {
             for (int i = 0; i < 1_000; i++) {
