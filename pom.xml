@@ -23,6 +23,7 @@
     <module>dynamo-storage-rocksdb</module>
     <module>dynamo-transport-grpc</module>
     <module>extras/dynamo-testkit</module>
+    <module>extras/dynamo-dashboard</module>
     <module>extras/dynamo-server</module>
     <module>examples</module>
   </modules>
@@ -126,6 +127,11 @@
       <dependency>
         <groupId>io.dynamo</groupId>
         <artifactId>dynamo-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dynamo</groupId>
+        <artifactId>dynamo-dashboard</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

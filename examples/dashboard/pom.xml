@@ -10,8 +10,8 @@
 
   <artifactId>dashboard</artifactId>
 
-  <name>Dynamo Dashboard</name>
-  <description>Shows a running cluster in the browser, and breaks it on demand.</description>
+  <name>Dynamo Dashboard Demo</name>
+  <description>Starts a cluster whose nodes, links and disks can fail, and the dashboard that shows it.</description>
 
   <properties>
     <main.class>io.dynamo.examples.dashboard.Main</main.class>
@@ -35,6 +35,10 @@
       <artifactId>dynamo-transport-grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-dashboard</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
     </dependency>
@@ -50,11 +54,6 @@
     <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

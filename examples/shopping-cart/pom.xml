@@ -36,8 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
-      <artifactId>dashboard</artifactId>
-      <version>${project.version}</version>
+      <artifactId>dynamo-dashboard</artifactId>
     </dependency>
     <dependency>
       <groupId>io.javalin</groupId>

@@ -1,6 +1,11 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.examples.dashboard.ClusterState.Can;
+import io.dynamo.dashboard.Dashboard;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.ShownStore;
+import io.dynamo.dashboard.http.Failures;
+import io.dynamo.dashboard.http.OriginCheck;
+import io.dynamo.dashboard.model.ClusterState.Can;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import org.eclipse.jetty.server.handler.EagerContentHandler;

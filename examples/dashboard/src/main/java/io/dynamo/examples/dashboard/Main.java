@@ -3,6 +3,8 @@ package io.dynamo.examples.dashboard;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.http.Problem;
 import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,6 +5,8 @@ import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Outcome;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Problem;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.dynamo.examples.dashboard;
 
+import io.dynamo.dashboard.backend.ClusterFaults;
 import java.util.concurrent.CompletionStage;
 
 /** What the dashboard sets on a node in another process, beside the requests of {@link NodeAccess}. */

@@ -1,6 +1,8 @@
 package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.NodeEvent;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.http.Problem;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

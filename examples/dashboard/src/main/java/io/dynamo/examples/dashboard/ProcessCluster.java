@@ -2,6 +2,12 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.NodeEvent;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.backend.WatchedKeys;
+import io.dynamo.dashboard.http.Problem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -165,7 +171,7 @@ final class ProcessCluster implements ClusterBackend {
 
     /** A node that goes down meanwhile is told when it is back. */
     private void tell(Consumer<NodeControl> news) {
-        for (NodeProcess node : running()) {
+        for (NodeProcess node : runningProcesses()) {
             try {
                 news.accept(node.control());
             } catch (Problem.ProblemException e) {
@@ -176,7 +182,7 @@ final class ProcessCluster implements ClusterBackend {
         }
     }
 
-    private List<NodeProcess> running() {
+    private List<NodeProcess> runningProcesses() {
         return ids().stream()
                 .flatMap(id -> Optional.ofNullable(processes.get(id)).stream())
                 .filter(NodeProcess::isRunning)
@@ -225,7 +231,7 @@ final class ProcessCluster implements ClusterBackend {
             bringUpToDate(node);
         } else {
             // If all are down, there is nobody to wait for.
-            start(id, running().isEmpty() ? config.with("cluster.ready-timeout", "1ms") : config);
+            start(id, runningProcesses().isEmpty() ? config.with("cluster.ready-timeout", "1ms") : config);
             awaitOpen(id);
         }
     }

@@ -1,7 +1,8 @@
 /**
- * The live dashboard: a page and an HTTP API that show what the nodes of a cluster do, and that can make them fail.
+ * Starts a cluster whose nodes, links and disks can fail, and the dashboard that shows it. The nodes run in this process or in
+ * processes of their own.
  *
- * <p>Depends on api, core, both plug-ins, Javalin and Jackson.
+ * <p>Uses the dashboard library, core and both plug-ins.
  */
 @NullMarked
 package io.dynamo.examples.dashboard;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.dashboard.http.Json;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.io.IOException;
 import java.net.InetAddress;

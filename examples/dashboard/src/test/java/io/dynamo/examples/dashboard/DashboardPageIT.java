@@ -13,6 +13,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.dashboard.http.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.dashboard.Dashboard;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -87,8 +87,7 @@ class DashboardTest {
     }
 
     private static boolean isStreaming() {
-        return Thread.getAllStackTraces().values().stream()
-                .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getClassName().startsWith(EventStreams.class.getName() + "$"));
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals("dashboard-stream"));
     }
 }

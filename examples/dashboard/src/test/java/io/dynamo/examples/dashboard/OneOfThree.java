@@ -2,6 +2,7 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.dashboard.Dashboard;
 import io.javalin.Javalin;
 import java.util.List;
 

@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.dashboard.http.Json;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dynamo.api.Health;
 import io.dynamo.api.cart.AddWinsCart;
-import io.dynamo.examples.dashboard.Dashboard;
+import io.dynamo.dashboard.Dashboard;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;

@@ -1,0 +1,222 @@
+package io.dynamo.dashboard;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Reconciler;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.backend.RunningNodes;
+import io.dynamo.dashboard.backend.ShownStore;
+import io.dynamo.dashboard.http.Failures;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.OriginCheck;
+import io.dynamo.dashboard.http.PageFiles;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.load.Chaos;
+import io.dynamo.dashboard.load.FaultInjector;
+import io.dynamo.dashboard.load.Workload;
+import io.dynamo.dashboard.model.ClusterState.Can;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.Comparisons;
+import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.model.EventReceiver;
+import io.dynamo.dashboard.model.GossipNews;
+import io.dynamo.dashboard.model.HintTable;
+import io.dynamo.dashboard.model.Journal;
+import io.dynamo.dashboard.model.KeyHistories;
+import io.dynamo.dashboard.model.RoundTrips;
+import io.dynamo.dashboard.model.Traces;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Serves page and API for one cluster, below a path of an application's own server. It shows the nodes that the application
+ * runs, and changes nothing unless it was made with {@link #writable}.
+ *
+ * <pre>{@code
+ * Dashboard dashboard = Dashboard.of(cluster::nodes, "carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER, AddWinsCart::items);
+ * dashboard.addTo(config.routes, "/dashboard");
+ * }</pre>
+ */
+public final class Dashboard implements AutoCloseable {
+
+    private final ClusterBackend backend;
+    private final Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
+    private final EventStreams streams = new EventStreams(journal);
+    private final ClusterWatch watch;
+    private final Can can;
+    private final DataApi data;
+    private final RingApi ring;
+    private final FaultInjector injector;
+    private final FaultsApi faults;
+    private final MembersApi members;
+    private final InsightApi insight;
+    private final MerkleApi merkle;
+    private final WorkloadApi workload;
+    private final EventReceiver.Parts parts;
+
+    public Dashboard(ClusterBackend backend, ShownStore<?> store, Can can) {
+        EventLog log = new EventLog(journal);
+        KeyHistories histories = new KeyHistories(journal, store::text);
+        this.parts = new EventReceiver.Parts(
+                new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal), new RoundTrips());
+        this.backend = backend;
+        this.can = can;
+        this.watch = new ClusterWatch(backend, journal, parts, store.name(), can);
+        this.ring = new RingApi(backend, watch, store.name());
+        this.data = new DataApi(backend, histories, parts.traces(), ring);
+        this.injector = new FaultInjector(backend, watch, log);
+        this.faults = new FaultsApi(backend, watch, log, ring, injector);
+        this.members = new MembersApi(backend, watch, log, ring);
+        this.insight = new InsightApi(watch, journal, log, histories, parts);
+        this.merkle = new MerkleApi(backend, histories, parts.comparisons(), ring, log, store.name());
+        watch.whenMoved(() -> histories.ownersChanged(keys -> backend.anyNode().places(keys)));
+        Chaos chaos = new Chaos(backend, injector);
+        this.workload = new WorkloadApi(new Workload(backend, watch, journal, chaos::isRunning), chaos);
+        backend.listen(new EventReceiver(store.name(), journal, log, histories, parts, backend::reaches));
+    }
+
+    /**
+     * Makes a dashboard that only shows.
+     *
+     * @param nodes gives the nodes that run now; asked again and again, as nodes may come and go
+     * @param store the name of the store to show
+     * @param codec the codec that the application opens the store with
+     * @param reconciler the reconciler that the application opens the store with
+     * @param shown turns a value into what Jackson writes as JSON
+     * @param <V> the type of the values
+     * @return the dashboard
+     */
+    public static <V> Dashboard of(
+            Supplier<List<DynamoNode>> nodes,
+            String store,
+            Codec<V> codec,
+            Reconciler<V> reconciler,
+            Function<V, Object> shown) {
+        Function<String, V> refuse = text -> {
+            throw new IllegalStateException("this dashboard only shows the cluster");
+        };
+        return of(
+                nodes,
+                new ShownStore<>(store, codec, reconciler, value -> Json.write(shown.apply(value)), refuse),
+                false);
+    }
+
+    /**
+     * Makes a dashboard that also writes values, and changes R and W. Everybody who can open the page can do so: protect its path.
+     *
+     * @param nodes see {@link #of}
+     * @param store the name of the store to show, of JSON texts with {@link Reconciler#siblings()}
+     * @return the dashboard
+     */
+    public static Dashboard writable(Supplier<List<DynamoNode>> nodes, String store) {
+        ShownStore<String> data = ShownStore.DATA;
+        return of(
+                nodes, new ShownStore<>(store, data.codec(), data.reconciler(), data.toJson(), data.fromJson()), true);
+    }
+
+    private static <V> Dashboard of(Supplier<List<DynamoNode>> nodes, ShownStore<V> store, boolean mayWrite) {
+        return new Dashboard(new RunningNodes<>(nodes, store), store, new Can(mayWrite, false, false, false));
+    }
+
+    /**
+     * Adds page and API to a server.
+     *
+     * @param routes of the server
+     * @param path where the page is, for example {@code /dashboard}; empty for the root
+     */
+    public void addTo(RoutesConfig routes, String path) {
+        PageFiles.addTo(routes, path);
+        String api = path + "/api";
+        read(routes, api + "/cluster", insight::cluster);
+        read(routes, api + "/ring", ring::ring);
+        read(routes, api + "/ring/key/{key}", ring::key);
+        read(routes, api + "/data", data::keys);
+        read(routes, api + "/data/{key}", data::get);
+        read(routes, api + "/versions/{key}", insight::versions);
+        read(routes, api + "/merkle", merkle::compare);
+        read(routes, api + "/gossip", insight::gossip);
+        read(routes, api + "/events", insight::events);
+        read(routes, api + "/traces/{id}", insight::trace);
+        read(
+                routes,
+                api + "/latency",
+                ctx -> parts.roundTrips().forecast(watch.config().n()));
+        read(routes, api + "/workload", workload::progress);
+        byte[] description = PageFiles.read("openapi.json");
+        routes.get(
+                api + "/openapi.json",
+                ctx -> ctx.contentType("application/json").result(description));
+        routes.sse(api + "/stream", streams::accept);
+
+        routes.put(api + "/data/{key}", change(can.write(), data::put));
+        routes.delete(api + "/data/{key}", change(can.write(), data::delete));
+        routes.post(api + "/cluster/config", change(can.write(), faults::configure));
+        routes.post(api + "/merkle/compare", change(can.write(), merkle::exchange));
+        routes.post(api + "/merkle/fill", change(can.fail(), merkle::fill));
+        routes.get(api + "/nodes/plan", change(can.join(), members::plan));
+        routes.post(api + "/nodes", change(can.join(), members::add));
+        routes.delete(api + "/nodes/{id}", change(can.join(), members::remove));
+        routes.post(api + "/nodes/{id}/kill", change(can.fail(), faults::kill));
+        routes.post(api + "/nodes/{id}/pause", change(can.fail(), faults::pause));
+        routes.post(api + "/nodes/{id}/revive", change(can.fail(), faults::revive));
+        routes.post(api + "/nodes/{id}/disk", change(can.fail(), faults::disk));
+        routes.post(api + "/network", change(can.cut(), faults::network));
+        routes.post(api + "/heal", change(can.fail(), ctx -> {
+            workload.calm();
+            return injector.heal();
+        }));
+        routes.post(api + "/workload", change(can.fail(), workload::start));
+        routes.delete(api + "/workload", change(can.fail(), workload::stop));
+    }
+
+    private static void read(RoutesConfig routes, String path, Function<Context, Object> answer) {
+        routes.get(path, answered(ctx -> json(ctx, answer.apply(ctx))));
+    }
+
+    private static Handler change(boolean isAllowed, Function<Context, Object> answer) {
+        return answered(ctx -> {
+            OriginCheck.sameOrigin(ctx);
+            if (!isAllowed) {
+                throw new Problem.ProblemException(
+                        Problem.of(403, "Read-only", "this dashboard only shows the cluster"));
+            }
+            json(ctx, answer.apply(ctx));
+        });
+    }
+
+    /** Catches a route's exceptions, so that the application that mounts the dashboard keeps its own exception handlers. */
+    private static Handler answered(Handler route) {
+        return ctx -> {
+            try {
+                route.handle(ctx);
+            } catch (Exception e) {
+                Failures.send(ctx, Failures.of(ctx, e).withNodes(NodeIds::shown));
+            }
+        };
+    }
+
+    private static void json(Context ctx, Object answer) {
+        ctx.header("Cache-Control", "no-store").contentType("application/json").result(Json.write(answer));
+    }
+
+    /** Disconnects the pages, and listens to the nodes no more. They go on. */
+    @Override
+    public void close() {
+        disconnect();
+        backend.close();
+    }
+
+    /** Disconnects the pages. */
+    public void disconnect() {
+        members.close();
+        workload.close();
+        streams.close();
+        watch.close();
+    }
+}

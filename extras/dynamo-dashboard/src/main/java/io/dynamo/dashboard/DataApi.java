@@ -1,0 +1,301 @@
+package io.dynamo.dashboard;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.Context;
+import io.dynamo.api.NodeEvent.Operation;
+import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.WriteResult;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Failures;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.KeyHistories;
+import io.dynamo.dashboard.model.RequestTrace;
+import io.dynamo.dashboard.model.Traces;
+import io.dynamo.dashboard.model.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes keys, and tells with each answer what the cluster did for it. */
+final class DataApi {
+
+    /** An answer waits this long for the replicas that were not needed for it, to show what became of them. */
+    private static final long LATE_MILLIS_MAX = 400;
+
+    private static final int KEYS_MAX = 10_000;
+    private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
+
+    /**
+     * The answer to a write.
+     *
+     * @param key the key
+     * @param success always true; failures are problems
+     * @param coordinator the node that coordinated the write
+     * @param preferenceList the key's primaries
+     * @param replicas what each replica did
+     * @param acks how many replicas acknowledged
+     * @param w how many had to
+     * @param clock the vector clock of the new version
+     * @param version its name in the history
+     * @param context give it to the next write, which then replaces this one
+     * @param traceId names the trace
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Written(
+            String key,
+            boolean success,
+            String coordinator,
+            List<String> preferenceList,
+            List<RequestTrace.Replica> replicas,
+            int acks,
+            int w,
+            List<Version.Entry> clock,
+            @Nullable String version,
+            String context,
+            @Nullable Long traceId) {}
+
+    /**
+     * The answer to a read.
+     *
+     * @param key the key
+     * @param coordinator the node that coordinated the read
+     * @param preferenceList the key's primaries
+     * @param responses what each replica did
+     * @param r how many had to answer
+     * @param siblings the versions that none of the others replaces; empty if there is no such key
+     * @param conflict whether there are several
+     * @param repaired the replicas that had missed a write, and have it now
+     * @param context give it to a write that replaces what was read
+     * @param traceId names the trace
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Read(
+            String key,
+            String coordinator,
+            List<String> preferenceList,
+            List<RequestTrace.Replica> responses,
+            int r,
+            List<Sibling> siblings,
+            boolean conflict,
+            List<String> repaired,
+            String context,
+            @Nullable Long traceId) {}
+
+    /**
+     * One of the versions that were read.
+     *
+     * @param value the value
+     * @param clock its vector clock
+     * @param timestamp when it was written, in milliseconds since 1970
+     * @param version its name in the history
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Sibling(
+            JsonNode value,
+            @Nullable List<Version.Entry> clock,
+            @Nullable Long timestamp,
+            @Nullable String version) {}
+
+    /**
+     * One key of the store.
+     *
+     * @param key the key
+     * @param position its place on the ring, from 0 to 1
+     * @param partition its partition
+     */
+    record Key(String key, double position, int partition) {}
+
+    private record Keys(List<Key> keys, boolean complete) {}
+
+    private final ClusterBackend backend;
+    private final KeyHistories histories;
+    private final Traces traces;
+    private final RingApi ring;
+
+    DataApi(ClusterBackend backend, KeyHistories histories, Traces traces, RingApi ring) {
+        this.backend = backend;
+        this.histories = histories;
+        this.traces = traces;
+        this.ring = ring;
+    }
+
+    /** {@code GET /api/data}. */
+    Object keys(io.javalin.http.Context ctx) {
+        List<String> keys = backend.anyNode().keys(KEYS_MAX + 1);
+        return new Keys(ring.placed(keys.stream().limit(KEYS_MAX).sorted().toList()), keys.size() <= KEYS_MAX);
+    }
+
+    /** {@code GET /api/data/{key}}. */
+    Object get(io.javalin.http.Context ctx) {
+        String key = Input.key(ctx);
+        String entry = entry(key, Optional.ofNullable(ctx.queryParam("node")));
+        watch(key);
+        Traced<NodeAccess.Found> done =
+                traced(Operation.GET, entry, key, () -> node(entry).get(key));
+        NodeAccess.Found found = done.answer();
+        Long traceId = done.trace().map(RequestTrace::id).orElse(null);
+        if (found.siblings().isEmpty()) {
+            throw Problem.noKey(key, traceId, found.context().toToken());
+        }
+        List<Version> versions = new ArrayList<>(histories.found(key, found.siblings(), found.context()));
+        List<Sibling> siblings = found.siblings().stream()
+                .map(sibling -> sibling(Json.value(sibling), versions))
+                .toList();
+        PlacedKey place = ring.place(key);
+        Optional<RequestTrace> trace = done.trace();
+        return new Read(
+                key,
+                trace.map(RequestTrace::coordinator).orElseGet(() -> NodeIds.shown(entry)),
+                NodeIds.shown(place.preferenceList().subList(0, place.n())),
+                trace.map(RequestTrace::replicas).orElse(List.of()),
+                ring.config().r(),
+                siblings,
+                siblings.size() > 1,
+                trace.map(RequestTrace::repaired).orElse(List.of()),
+                found.context().toToken(),
+                traceId);
+    }
+
+    /** Takes its version out of the list: two siblings may have the same value. */
+    private static Sibling sibling(JsonNode value, List<Version> versions) {
+        Optional<Version> own = versions.stream()
+                .filter(version -> value.equals(version.value()))
+                .findFirst();
+        own.ifPresent(versions::remove);
+        return own.map(version -> new Sibling(value, version.clock(), version.at(), version.name()))
+                .orElseGet(() -> new Sibling(value, null, null, null));
+    }
+
+    /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */
+    Object put(io.javalin.http.Context ctx) {
+        String key = Input.key(ctx);
+        JsonNode body = Json.read(ctx.bodyAsBytes());
+        if (ctx.bodyAsBytes().length == 0) {
+            throw Problem.badInput("value", "(no body)", "a JSON value, or an object with the field value");
+        }
+        JsonNode value = body == null ? Json.value(ctx.body()) : body;
+        Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
+        if (value.isObject() && value.has("value")) {
+            Input.onlyFields(value, PUT_FIELDS);
+            context = Input.text(value, "context").or(() -> Optional.ofNullable(ctx.queryParam("context")));
+            node = Input.text(value, "node").or(() -> Optional.ofNullable(ctx.queryParam("node")));
+            value = value.get("value");
+        }
+        return write(key, value.toString(), Input.context(context), node);
+    }
+
+    /** {@code DELETE /api/data/{key}}. Without a context it deletes what a read finds now. */
+    Object delete(io.javalin.http.Context ctx) {
+        String key = Input.key(ctx);
+        Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
+        return write(key, null, context.isPresent() ? Input.context(context) : present(key, entry(key, node)), node);
+    }
+
+    private Context present(String key, String entry) {
+        watch(key);
+        NodeAccess.Found found = node(entry).get(key);
+        if (found.siblings().isEmpty()) {
+            throw Problem.noKey(key, null, found.context().toToken());
+        }
+        histories.found(key, found.siblings(), found.context());
+        return found.context();
+    }
+
+    /** A value that is null deletes the key. */
+    private Written write(String key, @Nullable String value, Context seen, Optional<String> asked) {
+        String entry = entry(key, asked);
+        watch(key);
+        Traced<WriteResult> done = value == null
+                ? traced(Operation.DELETE, entry, key, () -> node(entry).delete(key, seen))
+                : traced(Operation.PUT, entry, key, () -> node(entry).put(key, value, seen));
+        WriteResult result = done.answer();
+        Optional<Version> version = late(histories.written(key, result.coordinator(), value, seen, result.context()));
+        Optional<RequestTrace> trace = done.trace();
+        List<RequestTrace.Replica> replicas = trace.map(RequestTrace::replicas).orElse(List.of());
+        PlacedKey place = ring.place(key);
+        return new Written(
+                key,
+                true,
+                NodeIds.shown(result.coordinator()),
+                NodeIds.shown(place.preferenceList().subList(0, place.n())),
+                replicas,
+                Math.max(result.acknowledged().size(), (int)
+                        replicas.stream().filter(RequestTrace.Replica::ok).count()),
+                ring.config().w(),
+                version.map(Version::clock).orElse(List.of()),
+                version.map(Version::name).orElse(null),
+                result.context().toToken(),
+                trace.map(RequestTrace::id).orElse(null));
+    }
+
+    private void watch(String key) {
+        histories.watch(key);
+        backend.watch(key);
+    }
+
+    /** The node that was asked for, or the first of the key's preference list that runs. */
+    private String entry(String key, Optional<String> asked) {
+        if (asked.isPresent()) {
+            String id = ring.known(asked.get())
+                    .orElseThrow(() -> Problem.badInput("node", Input.shown(asked.get()), ring.knownIds()));
+            if (backend.isElsewhere(id)) {
+                throw Problem.badInput("node", NodeIds.shown(id), "a node of this process");
+            }
+            node(id);
+            return id;
+        }
+        return ring.place(key).preferenceList().stream()
+                .filter(id -> backend.node(id).isPresent())
+                .findFirst()
+                .orElseThrow(ClusterBackend::nothingRuns);
+    }
+
+    private NodeAccess node(String id) {
+        return backend.node(id)
+                .orElseThrow(() -> new Problem.ProblemException(
+                        Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")));
+    }
+
+    private record Traced<T>(T answer, Optional<RequestTrace> trace) {}
+
+    private <T> Traced<T> traced(Operation operation, String entry, String key, Supplier<T> request) {
+        Traces.Expected expected = traces.expect(operation, entry, key);
+        try {
+            return new Traced<>(request.get(), late(expected.trace()));
+        } catch (QuorumException | Problem.ProblemException e) {
+            Long trace = late(expected.trace()).map(RequestTrace::id).orElse(null);
+            throw new Problem.ProblemException(
+                    Failures.of(operation + " " + key, e).withTrace(trace));
+        } finally {
+            traces.forget(expected);
+        }
+    }
+
+    private static <T> Optional<T> late(CompletableFuture<T> future) {
+        try {
+            return Optional.of(future.get(LATE_MILLIS_MAX, TimeUnit.MILLISECONDS));
+        } catch (TimeoutException e) {
+            future.cancel(false);
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

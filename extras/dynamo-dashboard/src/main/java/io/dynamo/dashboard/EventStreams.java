@@ -1,0 +1,128 @@
+package io.dynamo.dashboard;
+
+import io.dynamo.dashboard.model.Journal;
+import io.javalin.http.sse.SseClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the journal to the pages that are open, as server-sent events. Each page has a queue and a thread of its own, so
+ * that a slow one delays neither the others nor the cluster; one whose queue is full is disconnected and comes back.
+ */
+final class EventStreams implements AutoCloseable {
+
+    private static final int PAGES_MAX = 32;
+    private static final int QUEUE_MAX = 20_000;
+    private static final int BATCH_MAX = 500;
+    private static final long BEAT_SECONDS = 2;
+    private static final long END_MILLIS_MAX = 2_000;
+
+    private final Journal journal;
+    private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    EventStreams(Journal journal) {
+        this.journal = journal;
+    }
+
+    /** Serves one page until it leaves. */
+    void accept(SseClient client) {
+        if (closed || streams.size() >= PAGES_MAX) {
+            client.close();
+            return;
+        }
+        Stream stream = new Stream(client);
+        streams.add(stream);
+        client.keepAlive();
+        client.onClose(stream::end);
+        stream.thread.start();
+    }
+
+    /** Waits for the threads: one that outlived the server would try to end a request that is gone, again and again. */
+    @Override
+    public void close() {
+        closed = true;
+        List<Stream> open = List.copyOf(streams);
+        open.forEach(Stream::end);
+        open.forEach(Stream::await);
+    }
+
+    private final class Stream implements Runnable, Consumer<Journal.Entry> {
+
+        private final SseClient client;
+        private final BlockingQueue<Journal.Entry> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
+        private final Thread thread = new Thread(this, "dashboard-stream");
+        private volatile boolean ended;
+
+        Stream(SseClient client) {
+            this.client = client;
+            thread.setDaemon(true);
+        }
+
+        @Override
+        public void accept(Journal.Entry entry) {
+            if (!queue.offer(entry)) {
+                end();
+            }
+        }
+
+        void end() {
+            ended = true;
+            thread.interrupt();
+        }
+
+        void await() {
+            try {
+                thread.join(END_MILLIS_MAX);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void run() {
+            try {
+                begin();
+                while (!ended && !client.terminated()) {
+                    send(queue.poll(BEAT_SECONDS, TimeUnit.SECONDS));
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                journal.forget(this);
+                client.close();
+                streams.remove(this);
+            }
+        }
+
+        /** A page that missed more than what is kept has to load the state again. */
+        private void begin() {
+            String header = client.ctx().header("Last-Event-ID");
+            String asked = header == null ? client.ctx().queryParam("after") : header;
+            long after = asked != null && asked.matches("\\d{1,18}") ? Long.parseLong(asked) : journal.last();
+            if (!journal.listen(after, this)) {
+                client.sendEvent("reload", "[]");
+            }
+        }
+
+        private void send(Journal.@Nullable Entry first) {
+            if (first == null) {
+                client.sendEvent("beat", "[]");
+                return;
+            }
+            List<Journal.Entry> batch = new ArrayList<>(List.of(first));
+            queue.drainTo(batch, BATCH_MAX);
+            String json = batch.stream().map(Journal.Entry::json).collect(Collectors.joining(",", "[", "]"));
+            client.sendEvent(
+                    "events", json, Long.toString(batch.get(batch.size() - 1).number()));
+        }
+    }
+}

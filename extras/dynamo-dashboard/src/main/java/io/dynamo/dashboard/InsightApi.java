@@ -1,0 +1,97 @@
+package io.dynamo.dashboard;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.ClusterState;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.model.EventReceiver;
+import io.dynamo.dashboard.model.GossipNews;
+import io.dynamo.dashboard.model.Journal;
+import io.dynamo.dashboard.model.KeyHistories;
+import io.dynamo.dashboard.model.RequestTrace;
+import io.javalin.http.Context;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Shows what the nodes have told of themselves. */
+final class InsightApi {
+
+    private static final int LINES_MAX = 10_000;
+    private static final int TALKS_MAX = 200;
+
+    /**
+     * The cluster, and where its events go on.
+     *
+     * @param state the cluster
+     * @param event the number of the newest event; {@code /api/stream?after=…} goes on from there
+     */
+    private record Cluster(@JsonUnwrapped ClusterState state, long event) {}
+
+    private record Gossip(Map<String, Map<String, ClusterState.Belief>> beliefs, List<GossipNews.Talk> talks) {}
+
+    private record Events(List<EventLog.Line> events) {}
+
+    private final ClusterWatch watch;
+    private final Journal journal;
+    private final EventLog log;
+    private final KeyHistories histories;
+    private final EventReceiver.Parts parts;
+
+    InsightApi(ClusterWatch watch, Journal journal, EventLog log, KeyHistories histories, EventReceiver.Parts parts) {
+        this.watch = watch;
+        this.journal = journal;
+        this.log = log;
+        this.histories = histories;
+        this.parts = parts;
+    }
+
+    /** {@code GET /api/cluster}. */
+    Object cluster(Context ctx) {
+        long event = journal.last();
+        return new Cluster(watch.state(), event);
+    }
+
+    /** {@code GET /api/versions/{key}}. */
+    Object versions(Context ctx) {
+        String key = Input.key(ctx);
+        return histories
+                .view(key)
+                .orElseThrow(() -> Problem.notFound("nothing has been seen of the key " + Input.shown(key)));
+    }
+
+    /** {@code GET /api/gossip}. */
+    Object gossip(Context ctx) {
+        Map<String, Map<String, ClusterState.Belief>> beliefs = new TreeMap<>();
+        watch.state().nodes().forEach(node -> beliefs.put(node.id(), node.beliefs()));
+        return new Gossip(beliefs, parts.gossip().last(TALKS_MAX));
+    }
+
+    /** {@code GET /api/events}. */
+    Object events(Context ctx) {
+        return new Events(log.lines(query(ctx, "after", Long.MAX_VALUE, 0), (int) query(ctx, "limit", LINES_MAX, 200)));
+    }
+
+    private static long query(Context ctx, String name, long max, long defaultValue) {
+        String text = ctx.queryParam(name);
+        if (text == null) {
+            return defaultValue;
+        }
+        long number = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
+        if (number < 0 || number > max) {
+            throw Problem.badInput(
+                    name, Input.shown(text), "a whole number" + (max == Long.MAX_VALUE ? "" : " up to " + max));
+        }
+        return number;
+    }
+
+    /** {@code GET /api/traces/{id}}. */
+    Object trace(Context ctx) {
+        String id = ctx.pathParam("id");
+        return (id.matches("\\d{1,18}") ? parts.traces().find(Long.parseLong(id)) : Optional.<RequestTrace>empty())
+                .orElseThrow(() -> Problem.notFound("there is no trace " + Input.shown(id) + " any more"));
+    }
+}

@@ -1,0 +1,222 @@
+package io.dynamo.dashboard;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterAdmin.Member;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Move;
+import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.MemberChange;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.model.EventLog.Kind;
+import io.javalin.http.Context;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds and removes nodes while the cluster serves (Dynamo §4.8, §6.2). A request is answered at once with what will move; one
+ * change runs at a time.
+ */
+final class MembersApi implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembersApi.class);
+    private static final int ACCEPTED = 202;
+    private static final int CONFLICT = 409;
+
+    /** A little longer than nodes try to agree. */
+    private static final Duration AGREEMENT_LIMIT = Duration.ofSeconds(25);
+
+    /** A change waits for members that are down until somebody revives them. */
+    private static final Duration NO_LIMIT = Duration.ofDays(365);
+
+    /**
+     * What a change moves.
+     *
+     * @param node the node that joins or leaves
+     * @param moves how many partitions get another owner
+     * @param copies how many replicas of partitions are copied; each partition has N
+     * @param owners the owner of each partition after the change
+     */
+    record Plan(String node, List<Moved> moves, int copies, List<String> owners) {}
+
+    /**
+     * Partitions that go from one owner to another.
+     *
+     * @param from the present owner
+     * @param to the next owner
+     * @param partitions how many
+     */
+    record Moved(String from, String to, int partitions) {}
+
+    private final ClusterBackend backend;
+    private final ClusterWatch watch;
+    private final EventLog log;
+    private final RingApi ring;
+    private final ExecutorService changes = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "dashboard-members");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    MembersApi(ClusterBackend backend, ClusterWatch watch, EventLog log, RingApi ring) {
+        this.backend = backend;
+        this.watch = watch;
+        this.log = log;
+        this.ring = ring;
+    }
+
+    /** {@code GET /api/nodes/plan}: what would move if a node were removed, or else if one were added. */
+    Object plan(Context ctx) {
+        String leaving = ctx.queryParam("remove");
+        return plan(leaving == null ? arrival() : departure(ring.existing(leaving)));
+    }
+
+    private MemberChange arrival() {
+        return MemberChange.join(
+                backend.nextId().orElseThrow(() -> conflict("the cluster has had a node for each letter")));
+    }
+
+    /** A node that is paused cannot hand anything over either. */
+    private MemberChange departure(String id) {
+        int n = watch.config().n();
+        if (backend.ids().size() <= n) {
+            throw conflict("each key has " + n + " replicas, which need as many nodes: add one first");
+        }
+        return backend.node(id).isPresent() ? MemberChange.leave(id) : MemberChange.remove(id);
+    }
+
+    private Plan plan(MemberChange change) {
+        if (!watch.change().isEmpty()) {
+            throw conflict("one change at a time: " + watch.change());
+        }
+        if (members(change.node()).phase() != Phase.STABLE) {
+            throw conflict("one change at a time: partitions still move to other owners; try again in some seconds");
+        }
+        List<Move> moves = ring.ofTheStore(
+                admin(change.node()).plan(change).toCompletableFuture().join());
+        List<String> before =
+                NodeIds.shown(backend.anyNode().inspect().placement().owners());
+        List<String> after = RingApi.after(before, moves);
+        Map<List<String>, Integer> counts = new TreeMap<>(Comparator.comparing(List::toString));
+        int copies = 0;
+        for (Move move : moves) {
+            List<String> fromTo = List.of(before.get(move.partition()), after.get(move.partition()));
+            if (!fromTo.get(0).equals(fromTo.get(1))) {
+                counts.merge(fromTo, 1, Integer::sum);
+            }
+            List<String> gained = new ArrayList<>(move.to());
+            gained.removeAll(move.from());
+            copies += gained.size();
+        }
+        List<Moved> moved = new ArrayList<>();
+        counts.forEach((fromTo, count) -> moved.add(new Moved(fromTo.get(0), fromTo.get(1), count)));
+        return new Plan(NodeIds.shown(change.node()), moved, copies, after);
+    }
+
+    private static Problem.ProblemException conflict(String detail) {
+        return new Problem.ProblemException(Problem.of(CONFLICT, "Not now", detail));
+    }
+
+    /** {@code POST /api/nodes}. */
+    Object add(Context ctx) {
+        MemberChange change = arrival();
+        return begin(ctx, change, "joining", "has joined", () -> join(change.node()));
+    }
+
+    /** {@code DELETE /api/nodes/{id}}: a node that runs hands its partitions over first. */
+    Object remove(Context ctx) {
+        MemberChange change = departure(ring.existing(ctx.pathParam("id")));
+        return begin(ctx, change, "leaving", "has left", () -> depart(change));
+    }
+
+    private synchronized Plan begin(Context ctx, MemberChange change, String doing, String done, Runnable work) {
+        Plan plan = plan(change);
+        String node = plan.node();
+        watch.begin(node + " is " + doing);
+        log.add(Kind.NODE, node + " is " + doing + ": " + plan.copies() + " replicas are copied", List.of(node));
+        changes.execute(() -> {
+            String end = node + " " + done;
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                end = node + " is not " + doing + " any more: " + e.getMessage();
+                LOG.warn("{}", end, e);
+            }
+            log.add(Kind.NODE, end, List.of(node));
+            watch.end(end);
+        });
+        ctx.status(ACCEPTED);
+        return plan;
+    }
+
+    private void join(String id) {
+        try {
+            backend.add();
+        } catch (RuntimeException e) {
+            if (backend.ids().contains(id) && member(id).isEmpty()) {
+                backend.end(id);
+            }
+            throw e;
+        }
+        watch.await(() -> members(id).phase() == Phase.STABLE && member(id).isPresent(), NO_LIMIT);
+    }
+
+    /** The node that was asked may fail meanwhile, so that its answer never comes: the others know the members as well. */
+    private void depart(MemberChange change) {
+        String id = change.node();
+        if (change.kind() == MemberChange.Kind.REMOVE) {
+            backend.kill(id);
+        }
+        CompletableFuture<Membership> answer = admin(id).change(change).toCompletableFuture();
+        watch.await(() -> answer.isDone() || isDeparting(id), AGREEMENT_LIMIT);
+        if (!isDeparting(id)) {
+            throw new IllegalStateException(
+                    "the other nodes have not agreed so far",
+                    answer.handle((now, why) -> why).getNow(null));
+        }
+        watch.await(() -> members(id).phase() == Phase.STABLE && member(id).isEmpty(), NO_LIMIT);
+        backend.end(id);
+    }
+
+    private boolean isDeparting(String id) {
+        return member(id).map(Member::isLeaving).orElse(true);
+    }
+
+    private Optional<Member> member(String id) {
+        return members(id).members().stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst();
+    }
+
+    /** Returns the members as another node knows them. */
+    private Membership members(String id) {
+        return admin(id).members();
+    }
+
+    private ClusterAdmin admin(String except) {
+        return backend.ids().stream()
+                .filter(id -> !id.equals(except))
+                .flatMap(id -> backend.node(id).stream())
+                .findFirst()
+                .orElseThrow(ClusterBackend::nothingRuns)
+                .admin();
+    }
+
+    @Override
+    public void close() {
+        changes.shutdownNow();
+    }
+}

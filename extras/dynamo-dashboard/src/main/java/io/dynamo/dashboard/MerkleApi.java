@@ -1,0 +1,173 @@
+package io.dynamo.dashboard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.Comparisons;
+import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.model.KeyHistories;
+import io.dynamo.dashboard.model.KeyHistory;
+import io.dynamo.dashboard.model.TreeComparison;
+import io.javalin.http.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Compares what the replicas of a key store (Dynamo §4.7). */
+final class MerkleApi {
+
+    private static final int EXCHANGE_SECONDS_MAX = 20;
+
+    /** From 1,025 keys on, a tree has two levels below its root. */
+    private static final int NEIGHBOURS = 1_100;
+
+    /**
+     * Two replicas of a key.
+     *
+     * @param a one
+     * @param b the other
+     * @param equal whether they store the same versions of the key; null if one of them cannot be asked
+     */
+    private record Pair(String a, String b, @Nullable Boolean equal) {}
+
+    /**
+     * The replicas of a key.
+     *
+     * @param key the key
+     * @param partition its partition
+     * @param pairs all pairs of its primaries
+     * @param levels see {@link TreeComparison}, of the two that were asked for
+     * @param keys see {@link TreeComparison}
+     * @param keyCount see {@link TreeComparison}
+     * @param exchanges the last comparisons of the partition that found a difference
+     */
+    private record Compared(
+            String key,
+            int partition,
+            List<Pair> pairs,
+            List<List<TreeComparison.Hashes>> levels,
+            List<TreeComparison.Hashes> keys,
+            int keyCount,
+            List<Comparisons.Result> exchanges) {}
+
+    private record Exchanged(int partition, long keysRepaired) {}
+
+    private record Filled(int partition, int neighbours, int written) {}
+
+    private record All(List<Comparisons.Result> exchanges, long equal) {}
+
+    private final ClusterBackend backend;
+    private final KeyHistories histories;
+    private final Comparisons comparisons;
+    private final RingApi ring;
+    private final EventLog log;
+    private final String store;
+
+    MerkleApi(
+            ClusterBackend backend,
+            KeyHistories histories,
+            Comparisons comparisons,
+            RingApi ring,
+            EventLog log,
+            String store) {
+        this.log = log;
+        this.store = store;
+        this.backend = backend;
+        this.histories = histories;
+        this.comparisons = comparisons;
+        this.ring = ring;
+    }
+
+    /** {@code GET /api/merkle}: the last exchanges that found a difference, or the replicas of one key. */
+    Object compare(Context ctx) {
+        String key = ctx.queryParam("key");
+        if (key == null) {
+            return new All(comparisons.differing(), comparisons.equal());
+        }
+        PlacedKey place = ring.place(Input.key("key", key));
+        Map<String, KeyHistory.Holding> holdings =
+                histories.view(key).map(KeyHistories.View::holdings).orElse(Map.of());
+        List<String> owners = place.preferenceList().subList(0, place.n());
+        List<Pair> pairs = new ArrayList<>();
+        for (int i = 0; i < owners.size(); i++) {
+            for (int j = i + 1; j < owners.size(); j++) {
+                pairs.add(pair(owners.get(i), owners.get(j), holdings));
+            }
+        }
+        List<Comparisons.Result> exchanges = comparisons.differing().stream()
+                .filter(result -> result.partition() == place.partition())
+                .toList();
+        TreeComparison trees = trees(ctx, place.partition());
+        return new Compared(key, place.partition(), pairs, trees.levels(), trees.keys(), trees.keyCount(), exchanges);
+    }
+
+    private TreeComparison trees(Context ctx, int partition) {
+        Optional<NodeAccess> a = node(ctx, "a");
+        Optional<NodeAccess> b = node(ctx, "b");
+        return a.isEmpty() || b.isEmpty() ? TreeComparison.NONE : TreeComparison.of(a.get(), b.get(), store, partition);
+    }
+
+    private Optional<NodeAccess> node(Context ctx, String name) {
+        String asked = ctx.queryParam(name);
+        return asked == null
+                ? Optional.empty()
+                : backend.node(ring.known(asked)
+                        .orElseThrow(() -> Problem.badInput(name, Input.shown(asked), ring.knownIds())));
+    }
+
+    /** {@code POST /api/merkle/compare}: an exchange at once. */
+    Object exchange(Context ctx) {
+        PlacedKey place = ring.place(key(ctx));
+        long repaired = owner(place)
+                .inspect()
+                .compareNow(place.partition())
+                .toCompletableFuture()
+                .completeOnTimeout(0L, EXCHANGE_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+        return new Exchanged(place.partition(), repaired);
+    }
+
+    /** {@code POST /api/merkle/fill}: more keys for the trees of a key. */
+    Object fill(Context ctx) {
+        String key = key(ctx);
+        PlacedKey place = ring.place(key);
+        int written = owner(place).fill(key, NEIGHBOURS).toCompletableFuture().join();
+        if (written > 0) {
+            log.add(EventLog.Kind.REQUEST, written + " keys were written into the partition of " + key, List.of());
+        }
+        return new Filled(place.partition(), NEIGHBOURS, written);
+    }
+
+    private static String key(Context ctx) {
+        JsonNode body = Input.object(ctx);
+        Input.onlyFields(body, List.of("key"));
+        return Input.key("key", Input.text(body, "key").orElse(""));
+    }
+
+    private NodeAccess owner(PlacedKey place) {
+        return place.preferenceList().subList(0, place.n()).stream()
+                .flatMap(id -> backend.node(id).stream())
+                .findFirst()
+                .orElseThrow(ClusterBackend::nothingRuns);
+    }
+
+    private Pair pair(String a, String b, Map<String, KeyHistory.Holding> holdings) {
+        boolean bothRun = backend.node(a).isPresent() && backend.node(b).isPresent();
+        String one = NodeIds.shown(a);
+        String other = NodeIds.shown(b);
+        return new Pair(one, other, bothRun ? versions(holdings.get(one)).equals(versions(holdings.get(other))) : null);
+    }
+
+    private static List<String> versions(KeyHistory.@Nullable Holding holding) {
+        return holding == null
+                ? List.of()
+                : holding.versions().stream().sorted().toList();
+    }
+}

@@ -1,0 +1,135 @@
+package io.dynamo.dashboard;
+
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Move;
+import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.NodeInspector.Placement;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.javalin.http.Context;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Shows where keys live (Dynamo §4.2). */
+final class RingApi {
+
+    /**
+     * The ring.
+     *
+     * @param partitions Q, the number of equal parts of the ring
+     * @param nodes all members
+     * @param owners the owner of each partition
+     * @param next the owner of each partition after the present change of members
+     */
+    private record Ring(int partitions, List<String> nodes, List<String> owners, List<String> next) {}
+
+    /**
+     * A key on the ring.
+     *
+     * @param key the key
+     * @param hash the upper half of its hash, which is its place on the ring
+     * @param position the same, from 0 to 1
+     * @param partition its partition
+     * @param preferenceList all nodes, in the order in which they are responsible for the key
+     * @param replicas the first N of them, its primaries
+     */
+    private record Place(
+            String key,
+            String hash,
+            double position,
+            int partition,
+            List<String> preferenceList,
+            List<String> replicas) {}
+
+    private static final double CIRCLE = Math.pow(2, 64);
+
+    private final ClusterBackend backend;
+    private final ClusterWatch watch;
+    private final String store;
+
+    RingApi(ClusterBackend backend, ClusterWatch watch, String store) {
+        this.backend = backend;
+        this.watch = watch;
+        this.store = store;
+    }
+
+    /** {@code GET /api/ring}. Without it no page could show the nodes, and revive them when all are down. */
+    Object ring(Context ctx) {
+        ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::nothingRuns);
+        Placement placement = layout.placement();
+        List<String> owners = NodeIds.shown(placement.owners());
+        List<String> next = after(owners, layout.members().moves());
+        return new Ring(placement.partitions(), NodeIds.shown(placement.members()), owners, next);
+    }
+
+    /** {@code GET /api/ring/key/{key}}. */
+    Object key(Context ctx) {
+        String key = Input.key(ctx);
+        PlacedKey place = place(key);
+        List<String> list = NodeIds.shown(place.preferenceList());
+        return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));
+    }
+
+    /** Returns the moves of the store that is shown: its N may differ from that of the others. */
+    List<Move> ofTheStore(Membership plan) {
+        boolean isNamed =
+                plan.quorums().stream().anyMatch(quorum -> quorum.store().equals(store));
+        return plan.moves().stream()
+                .filter(move -> move.stores().contains(isNamed ? store : ""))
+                .toList();
+    }
+
+    /** Returns the owner of each partition after some have moved. */
+    static List<String> after(List<String> owners, List<Move> moves) {
+        List<String> next = new ArrayList<>(owners);
+        moves.forEach(move -> next.set(move.partition(), NodeIds.shown(move.to().get(0))));
+        return next;
+    }
+
+    PlacedKey place(String key) {
+        return backend.anyNode().inspect().place(store, key);
+    }
+
+    List<DataApi.Key> placed(List<String> keys) {
+        List<PlacedKey> places = backend.anyNode().places(keys);
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> new DataApi.Key(
+                        keys.get(i), turn(places.get(i)), places.get(i).partition()))
+                .toList();
+    }
+
+    private static double turn(PlacedKey place) {
+        long position = Long.parseUnsignedLong(place.position(), 16);
+        double unsigned = position < 0 ? position + CIRCLE : position;
+        return unsigned / CIRCLE;
+    }
+
+    Config config() {
+        return watch.config();
+    }
+
+    /** Returns the id in the cluster of a node of the page. */
+    Optional<String> known(String id) {
+        return backend.ids().stream()
+                .filter(one -> one.toLowerCase(Locale.ROOT).equals(id.toLowerCase(Locale.ROOT)))
+                .findFirst();
+    }
+
+    /** Does the same for a path that names the node. */
+    String existing(String id) {
+        return known(id)
+                .orElseThrow(() ->
+                        Problem.notFound("there is no node " + Input.shown(id) + "; the nodes are " + knownIds()));
+    }
+
+    String knownIds() {
+        return String.join(", ", NodeIds.shown(backend.ids()));
+    }
+}

@@ -1,0 +1,61 @@
+package io.dynamo.dashboard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.load.Chaos;
+import io.dynamo.dashboard.load.Workload;
+import io.javalin.http.Context;
+import java.util.List;
+
+/** Starts and stops what goes on in the background: writes, and random faults. */
+final class WorkloadApi implements AutoCloseable {
+
+    private static final int RATE = 40;
+    private static final int RATE_MAX = 1_000;
+
+    private final Workload workload;
+    private final Chaos chaos;
+
+    WorkloadApi(Workload workload, Chaos chaos) {
+        this.workload = workload;
+        this.chaos = chaos;
+    }
+
+    /** {@code GET /api/workload}. */
+    Object progress(Context ctx) {
+        return workload.progress();
+    }
+
+    /** {@code POST /api/workload}. */
+    Object start(Context ctx) {
+        JsonNode body = Input.object(ctx);
+        Input.onlyFields(body, List.of("writesPerSecond", "chaos"));
+        int rate = Input.number(body, "writesPerSecond", 1, RATE_MAX).orElse(RATE);
+        boolean isChaotic = Input.flag(body, "chaos", false);
+        workload.start(rate);
+        if (isChaotic) {
+            chaos.start();
+        } else {
+            chaos.stop();
+        }
+        return workload.progress();
+    }
+
+    /** {@code DELETE /api/workload}. What is broken stays so. */
+    Object stop(Context ctx) {
+        chaos.stop();
+        workload.stop();
+        return workload.progress();
+    }
+
+    /** Breaks nothing more. */
+    void calm() {
+        chaos.stop();
+    }
+
+    @Override
+    public void close() {
+        chaos.close();
+        workload.close();
+    }
+}

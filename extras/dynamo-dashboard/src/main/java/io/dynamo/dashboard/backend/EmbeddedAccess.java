@@ -1,0 +1,87 @@
+package io.dynamo.dashboard.backend;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterView;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.NodeInspector;
+import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteResult;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Asks a node of this process.
+ *
+ * @param node the node
+ * @param shown the store that is shown
+ * @param <V> the type of its values
+ */
+public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements NodeAccess {
+
+    private Store<V> store() {
+        return shown.of(node);
+    }
+
+    @Override
+    public Found get(String key) {
+        return found(store().get(key));
+    }
+
+    @Override
+    public Found getFromAll(String key) {
+        int n = node.inspect().place(shown.name(), key).n();
+        return found(store().get(key, Option.r(n), Option.pr(n)));
+    }
+
+    private Found found(ReadResult<V> read) {
+        return new Found(read.siblings().stream().map(shown.toJson()).toList(), read.context());
+    }
+
+    @Override
+    public WriteResult put(String key, String value, Context seen) {
+        return store().put(key, shown.fromJson().apply(value), seen);
+    }
+
+    @Override
+    public WriteResult delete(String key, Context seen) {
+        return store().delete(key, seen);
+    }
+
+    @Override
+    public CompletionStage<Integer> fill(String key, int count) {
+        return new Neighbours<>(node, shown).write(key, count);
+    }
+
+    @Override
+    public List<String> keys(int max) {
+        try (Stream<String> keys = store().keys()) {
+            return keys.limit(max).toList();
+        }
+    }
+
+    @Override
+    public List<PlacedKey> places(List<String> keys) {
+        NodeInspector inspector = node.inspect();
+        return keys.stream().map(key -> inspector.place(shown.name(), key)).toList();
+    }
+
+    @Override
+    public ClusterView view() {
+        return node.view();
+    }
+
+    @Override
+    public NodeInspector inspect() {
+        return node.inspect();
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return node.admin();
+    }
+}

@@ -1,0 +1,63 @@
+package io.dynamo.dashboard.backend;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.Option;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). Their names
+ * differ in the number at the end: {@code order_137} is a neighbour of {@code order_9}.
+ *
+ * @param node the node that is asked
+ * @param shown the store
+ * @param <V> the type of its values
+ */
+record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
+
+    /** So few at a time that other requests hardly notice. */
+    private static final int WRITERS = 8;
+
+    private static final String VALUE = "{\"item\":\"book\"}";
+
+    /** Writes those that are not there yet, and tells how many these were. */
+    CompletionStage<Integer> write(String key, int count) {
+        AsyncStore<V> store = shown.of(node).async();
+        PlacedKey place = place(key);
+        String stem = key.replaceFirst("\\d+$", "");
+        Iterator<String> names = IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> stem + number)
+                .filter(name -> !name.equals(key) && place(name).partition() == place.partition())
+                .iterator();
+        List<CompletableFuture<Integer>> writers =
+                new ArrayList<>(Collections.nCopies(WRITERS, CompletableFuture.completedFuture(0)));
+        for (int i = 0; i < count; i++) {
+            String name = names.next();
+            writers.set(
+                    i % WRITERS,
+                    writers.get(i % WRITERS)
+                            .thenCompose(sum -> add(store, name, place.n()).thenApply(added -> sum + added)));
+        }
+        return writers.stream().reduce((a, b) -> a.thenCombine(b, Integer::sum)).orElseThrow();
+    }
+
+    private PlacedKey place(String key) {
+        return node.inspect().place(shown.name(), key);
+    }
+
+    /** Waits for all replicas: a node that is killed next has not missed any. */
+    private CompletionStage<Integer> add(AsyncStore<V> store, String key, int n) {
+        return store.get(key)
+                .thenCompose(found -> found.siblings().isEmpty()
+                        ? store.put(key, shown.fromJson().apply(VALUE), found.context(), Option.w(n))
+                                .thenApply(ignored -> 1)
+                        : CompletableFuture.completedFuture(0));
+    }
+}

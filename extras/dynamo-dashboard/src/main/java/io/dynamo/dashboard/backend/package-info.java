@@ -1,0 +1,10 @@
+/**
+ * The cluster as the dashboard accesses it, and the backend for the nodes that an application runs. Other backends, which can
+ * also make nodes fail, implement {@link io.dynamo.dashboard.backend.ClusterBackend}.
+ *
+ * <p>Uses the api and {@code http}. Thread: any.
+ */
+@NullMarked
+package io.dynamo.dashboard.backend;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.dynamo.dashboard.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.Context;
+import io.dynamo.api.InvalidContextException;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and checks what callers of the API send. */
+public final class Input {
+
+    private static final int KEY_BYTES_MAX = 1024;
+    private static final int SHOWN_MAX = 80;
+
+    private Input() {}
+
+    /** Returns the key of the path. */
+    public static String key(io.javalin.http.Context ctx) {
+        return key("key", ctx.pathParam("key"));
+    }
+
+    public static String key(String field, String key) {
+        int bytes = key.getBytes(StandardCharsets.UTF_8).length;
+        if (key.isBlank() || bytes > KEY_BYTES_MAX) {
+            throw Problem.badInput(field, shown(key), "1 to " + KEY_BYTES_MAX + " bytes that are not all blank");
+        }
+        return key;
+    }
+
+    /** Returns the body as a JSON object; an empty one if there is no body. */
+    public static JsonNode object(io.javalin.http.Context ctx) {
+        byte[] body = ctx.bodyAsBytes();
+        JsonNode read = Json.read(body.length == 0 ? new byte[] {'{', '}'} : body);
+        if (read == null || !read.isObject()) {
+            throw Problem.badInput("body", shown(ctx.body()), "a JSON object");
+        }
+        return read;
+    }
+
+    /** Refuses fields that nobody would read: a typing error must not look like success. */
+    public static void onlyFields(JsonNode object, List<String> allowed) {
+        for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            if (!allowed.contains(name)) {
+                throw Problem.badInput(shown(name), "(unknown field)", String.join(", ", allowed));
+            }
+        }
+    }
+
+    public static Optional<String> text(JsonNode object, String field) {
+        JsonNode value = object.get(field);
+        if (value == null || value.isNull()) {
+            return Optional.empty();
+        }
+        if (!value.isTextual()) {
+            throw Problem.badInput(field, shown(value.toString()), "a text");
+        }
+        return Optional.of(value.textValue());
+    }
+
+    public static Optional<Integer> number(JsonNode object, String field, int min, int max) {
+        JsonNode value = object.get(field);
+        if (value == null || value.isNull()) {
+            return Optional.empty();
+        }
+        if (!value.isInt() || value.intValue() < min || value.intValue() > max) {
+            throw Problem.badInput(field, shown(value.toString()), "a whole number from " + min + " to " + max);
+        }
+        return Optional.of(value.intValue());
+    }
+
+    public static boolean flag(JsonNode object, String field, boolean defaultValue) {
+        JsonNode value = object.get(field);
+        if (value == null || value.isNull()) {
+            return defaultValue;
+        }
+        if (!value.isBoolean()) {
+            throw Problem.badInput(field, shown(value.toString()), "true or false");
+        }
+        return value.booleanValue();
+    }
+
+    /** Returns the context of a token; without one, that of a writer who has seen nothing. */
+    public static Context context(Optional<String> token) {
+        try {
+            return token.map(Context::fromToken).orElseGet(Context::none);
+        } catch (InvalidContextException e) {
+            throw Problem.badInput("context", shown(token.orElse("")), "the context of an earlier answer for this key");
+        }
+    }
+
+    public static String shown(String text) {
+        return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
+    }
+}

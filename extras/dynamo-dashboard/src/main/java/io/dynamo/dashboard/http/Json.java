@@ -1,0 +1,46 @@
+package io.dynamo.dashboard.http;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Turns answers and events into JSON, and bodies of requests into trees. */
+public final class Json {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .build();
+
+    private Json() {}
+
+    public static String write(Object value) {
+        try {
+            return MAPPER.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("an answer has no JSON form", e);
+        }
+    }
+
+    /** Returns null if the bytes are no JSON. */
+    public static @Nullable JsonNode read(byte[] bytes) {
+        try {
+            JsonNode read = MAPPER.readTree(bytes);
+            return read.isMissingNode() ? null : read;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Returns the text as JSON, and as a JSON string if it is none. */
+    public static JsonNode value(String text) {
+        JsonNode read = read(text.getBytes(StandardCharsets.UTF_8));
+        return read == null ? MAPPER.getNodeFactory().textNode(text) : read;
+    }
+}

@@ -1,0 +1,122 @@
+package io.dynamo.dashboard.load;
+
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.ClusterFaults.Fault;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Breaks something at random every few seconds, and repairs it some seconds later. At most two nodes suffer at a time.
+ *
+ * <p>Thread: any.
+ */
+public final class Chaos implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Chaos.class);
+    private static final long PERIOD_SECONDS = 3;
+    private static final int FAULTS_MAX = 2;
+
+    /** A node that suffers, and how to help it. */
+    private record Broken(String node, Runnable repair) {}
+
+    private final ClusterBackend backend;
+    private final FaultInjector faults;
+    private final Random random = new Random();
+    private final Deque<Broken> broken = new ArrayDeque<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "dashboard-chaos");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile Future<?> running = CompletableFuture.completedFuture(null);
+
+    public Chaos(ClusterBackend backend, FaultInjector faults) {
+        this.backend = backend;
+        this.faults = faults;
+    }
+
+    public boolean isRunning() {
+        return !running.isDone();
+    }
+
+    public synchronized void start() {
+        stop();
+        running = timer.scheduleWithFixedDelay(this::next, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Returns when nothing more will be broken. What is broken stays so. */
+    public synchronized void stop() {
+        running.cancel(false);
+        broken.clear();
+    }
+
+    /** A failure must not end the timer. What could not be repaired is the next to be repaired. */
+    void next() {
+        try {
+            Optional<Broken> next = breakOrChoose();
+            // Outside of the lock, as a node may need long to start.
+            next.ifPresent(one -> one.repair().run());
+            next.ifPresent(this::repaired);
+        } catch (RuntimeException e) {
+            LOG.warn("chaos could not do what it wanted", e);
+        }
+    }
+
+    /** Breaks something, or returns what to repair. */
+    private synchronized Optional<Broken> breakOrChoose() {
+        if (running.isCancelled()) {
+            return Optional.empty();
+        }
+        if (broken.size() == FAULTS_MAX || (!broken.isEmpty() && random.nextBoolean())) {
+            return Optional.of(broken.element());
+        }
+        breakOne();
+        return Optional.empty();
+    }
+
+    private synchronized void repaired(Broken one) {
+        broken.remove(one);
+    }
+
+    private void breakOne() {
+        List<String> well = backend.ids().stream()
+                .filter(id -> broken.stream().noneMatch(one -> one.node().equals(id)))
+                .toList();
+        String node = well.get(random.nextInt(well.size()));
+        List<String> others =
+                backend.ids().stream().filter(id -> !id.equals(node)).toList();
+        switch (random.nextInt(6)) {
+            case 0 -> faults.pause(node);
+            case 1 -> faults.links(List.of(node), others, new Fault(true, Duration.ZERO, 0), random.nextBoolean());
+            case 2 ->
+                faults.links(
+                        List.of(node), others, new Fault(false, Duration.ofMillis(1 + random.nextInt(300)), 0), false);
+            case 3 ->
+                faults.links(List.of(node), others, new Fault(false, Duration.ZERO, random.nextInt(50) / 100.0), false);
+            case 4 -> faults.slowDisk(node, Duration.ofMillis(1 + random.nextInt(300)));
+            default -> faults.kill(node);
+        }
+        broken.add(new Broken(node, () -> {
+            faults.links(List.of(node), others, Fault.NONE, false);
+            faults.slowDisk(node, Duration.ZERO);
+            faults.revive(node);
+        }));
+    }
+
+    @Override
+    public void close() {
+        stop();
+        timer.shutdownNow();
+    }
+}

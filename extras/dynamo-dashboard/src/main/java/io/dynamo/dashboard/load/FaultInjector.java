@@ -1,0 +1,148 @@
+package io.dynamo.dashboard.load;
+
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.dashboard.backend.ClusterFaults.Fault;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.model.EventLog.Kind;
+import io.dynamo.dashboard.model.Sentences;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Kills and revives nodes, cuts links and slows disks. Each change is logged and sent to the open pages. */
+public final class FaultInjector {
+
+    private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(10);
+
+    /**
+     * The answer to a change of one node.
+     *
+     * @param node the node
+     * @param up whether it runs now
+     */
+    record Changed(String node, boolean up) {}
+
+    /**
+     * The answer to a revival.
+     *
+     * @param node the node
+     * @param up whether it runs now
+     * @param hintsDelivered how many writes the others have handed over to it
+     */
+    record Revived(String node, boolean up, long hintsDelivered) {}
+
+    record Healed(List<Revived> nodes, int linksMended) {}
+
+    private final ClusterBackend backend;
+    private final ClusterWatch watch;
+    private final EventLog log;
+
+    public FaultInjector(ClusterBackend backend, ClusterWatch watch, EventLog log) {
+        this.backend = backend;
+        this.watch = watch;
+        this.log = log;
+    }
+
+    public Changed kill(String id) {
+        String shown = NodeIds.shown(id);
+        if (backend.node(id).isPresent() || backend.isPaused(id)) {
+            backend.kill(id);
+            log.add(Kind.NODE, shown + " was killed", List.of(shown));
+            watch.tell();
+        }
+        return new Changed(shown, false);
+    }
+
+    public Changed pause(String id) {
+        String shown = NodeIds.shown(id);
+        if (backend.node(id).isPresent()) {
+            backend.pause(id);
+            log.add(Kind.NODE, shown + " is paused", List.of(shown));
+            watch.tell();
+        }
+        return new Changed(shown, false);
+    }
+
+    public Revived revive(String id) {
+        String shown = NodeIds.shown(id);
+        if (backend.node(id).isPresent()) {
+            return new Revived(shown, true, 0);
+        }
+        long waiting = watch.waitingFor(id);
+        backend.revive(id);
+        log.add(Kind.NODE, shown + " is back", List.of(shown));
+        watch.tell();
+        watch.awaitDelivery(id, DELIVERY_LIMIT);
+        return new Revived(shown, true, Math.max(0, waiting - watch.waitingFor(id)));
+    }
+
+    public void slowDisk(String id, Duration delay) {
+        if (delay.equals(backend.faults().disk(id))) {
+            return;
+        }
+        backend.faults().slowDisk(id, delay);
+        String shown = NodeIds.shown(id);
+        String how =
+                delay.isZero() ? " is as fast as before" : " needs " + delay.toMillis() + " ms more for each write";
+        log.add(Kind.NODE, "The disk of " + shown + how, List.of(shown));
+        watch.tell();
+    }
+
+    /** Sets the faults of all links between two groups of nodes. It is no news if they had the same before. */
+    public void links(List<String> from, List<String> to, Fault fault, boolean oneWay) {
+        List<ClusterFaults.Link> before = backend.faults().links();
+        for (String a : from) {
+            for (String b : to) {
+                backend.faults().set(a, b, fault);
+                if (!oneWay) {
+                    backend.faults().set(b, a, fault);
+                }
+            }
+        }
+        if (!backend.faults().links().equals(before)) {
+            log.add(Kind.NODE, words(from, to, fault, oneWay), NodeIds.shown(from));
+            watch.tell();
+        }
+    }
+
+    private static String words(List<String> from, List<String> to, Fault fault, boolean oneWay) {
+        String link =
+                Sentences.and(NodeIds.shown(from)) + (oneWay ? " to " : " and ") + Sentences.and(NodeIds.shown(to));
+        List<String> what = new ArrayList<>();
+        if (fault.isCut()) {
+            what.add("is cut");
+        }
+        if (!fault.delay().isZero()) {
+            what.add("is " + fault.delay().toMillis() + " ms slower");
+        }
+        if (fault.loss() > 0) {
+            what.add("loses " + Math.round(fault.loss() * 100) + " % of the messages");
+        }
+        String which = from.size() * to.size() > 1 ? "Every link" : "The link";
+        return which + (oneWay ? " from " : " between ") + link + " "
+                + (what.isEmpty() ? "works again" : Sentences.and(what));
+    }
+
+    /** Repairs every link and disk, and revives every node. */
+    public Healed heal() {
+        int links = backend.faults().links().size();
+        backend.ids().forEach(id -> slowDisk(id, Duration.ZERO));
+        backend.faults().clear();
+        // Those that are paused first: the others wait for them when they start.
+        List<String> down = backend.ids().stream()
+                .filter(id -> backend.node(id).isEmpty())
+                .sorted(Comparator.comparing(id -> !backend.isPaused(id)))
+                .toList();
+        List<Revived> revived = down.stream().map(this::revive).toList();
+        if (links > 0) {
+            log.add(Kind.NODE, "Every link works again", List.of());
+        }
+        watch.tell();
+        backend.ids().forEach(id -> watch.awaitDelivery(id, DELIVERY_LIMIT));
+        return new Healed(revived, links);
+    }
+}

@@ -1,0 +1,56 @@
+package io.dynamo.dashboard.load;
+
+import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.Durations;
+import io.dynamo.dashboard.model.Latency;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures what one setting of R and W gives and costs.
+ *
+ * <p>Thread: any.
+ */
+final class MeasuredSetting {
+
+    /**
+     * What was measured.
+     *
+     * @param n how many replicas a key has
+     * @param r how many replicas must answer a read
+     * @param w how many replicas must acknowledge a write
+     * @param reads how many reads followed a write at once
+     * @param stale how many of them have missed it
+     * @param readMicros how long reads took
+     * @param writeMicros how long writes took
+     */
+    record Result(int n, int r, int w, long reads, long stale, Latency readMicros, Latency writeMicros) {}
+
+    private final Config config;
+    private final Durations readMicros = new Durations();
+    private final Durations writeMicros = new Durations();
+    private long reads;
+    private long stale;
+
+    MeasuredSetting(Config config) {
+        this.config = config;
+    }
+
+    Config config() {
+        return config;
+    }
+
+    synchronized void wrote(long nanos) {
+        writeMicros.add(TimeUnit.NANOSECONDS.toMicros(nanos));
+    }
+
+    synchronized void read(long nanos, boolean isStale) {
+        readMicros.add(TimeUnit.NANOSECONDS.toMicros(nanos));
+        reads++;
+        stale += isStale ? 1 : 0;
+    }
+
+    synchronized Result result() {
+        return new Result(
+                config.n(), config.r(), config.w(), reads, stale, readMicros.latency(), writeMicros.latency());
+    }
+}

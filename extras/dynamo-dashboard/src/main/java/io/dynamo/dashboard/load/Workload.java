@@ -1,0 +1,261 @@
+package io.dynamo.dashboard.load;
+
+import io.dynamo.api.Context;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeAccess.Found;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.Journal;
+import java.time.Clock;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Writes and reads in the background, and checks that no acknowledged write gets lost. Each value lists the writes that its
+ * writer had seen: a write is found if it is in the list of a version that is there, be it its own or that of a successor.
+ *
+ * <p>Thread: any.
+ */
+public final class Workload implements AutoCloseable {
+
+    private static final int CLIENTS = 4;
+    private static final int CLIENTS_PER_KEY = 2;
+    private static final int WRITES_PER_KEY = 20;
+    private static final int KEYS_MAX = 1_000;
+    private static final int KEYS_PER_CHECK = 10;
+    private static final long CHECK_MILLIS = 100;
+    private static final long TELL_MILLIS = 500;
+
+    /**
+     * What became of the workload.
+     *
+     * @param running whether it writes
+     * @param chaos whether something is broken at random
+     * @param acknowledged how many writes were acknowledged
+     * @param refused how many were not; some of these may have been stored all the same
+     * @param lost how many acknowledged writes are nowhere to be found
+     * @param found how many were found when all replicas were last asked for all of them; 0 while something is broken
+     * @param measured the present setting as the workload has found it
+     */
+    record Progress(
+            boolean running,
+            boolean chaos,
+            long acknowledged,
+            long refused,
+            long lost,
+            long found,
+            MeasuredSetting.Result measured) {}
+
+    private final ClusterBackend backend;
+    private final ClusterWatch watch;
+    private final Journal journal;
+    private final BooleanSupplier isChaotic;
+    private final Clock clock = Clock.systemUTC();
+    private final AcknowledgedWrites writes = new AcknowledgedWrites();
+    private final AtomicLong last = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong refused = new AtomicLong();
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(CLIENTS + 2, task -> {
+        Thread thread = new Thread(task, "dashboard-workload");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final String prefix = "load-" + Long.toString(clock.millis(), Character.MAX_RADIX) + "-";
+    private List<Future<?>> clients = List.of();
+    private boolean isWatched;
+    private volatile MeasuredSetting measured = new MeasuredSetting(new Config(0, 0, 0));
+    private volatile long found;
+    private Iterator<String> round = Collections.emptyIterator();
+    private long foundInRound;
+    private long forgotten;
+    private Optional<Progress> told = Optional.empty();
+
+    public Workload(ClusterBackend backend, ClusterWatch watch, Journal journal, BooleanSupplier isChaotic) {
+        this.backend = backend;
+        this.watch = watch;
+        this.journal = journal;
+        this.isChaotic = isChaotic;
+    }
+
+    private void every(long millis, Runnable task) {
+        var unused = threads.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Writes from now on, at most so often. */
+    public synchronized void start(int writesPerSecond) {
+        if (!isWatched) {
+            isWatched = true;
+            every(CHECK_MILLIS, this::check);
+            every(TELL_MILLIS, this::tell);
+        }
+        stop();
+        long micros = TimeUnit.SECONDS.toMicros(CLIENTS) / writesPerSecond;
+        clients = IntStream.range(0, CLIENTS)
+                .<Future<?>>mapToObj(i -> threads.scheduleWithFixedDelay(
+                        new Client(i / CLIENTS_PER_KEY), micros * i / CLIENTS, micros, TimeUnit.MICROSECONDS))
+                .toList();
+    }
+
+    public synchronized void stop() {
+        clients.forEach(client -> client.cancel(false));
+        clients = List.of();
+    }
+
+    public synchronized Progress progress() {
+        return new Progress(
+                !clients.isEmpty(),
+                isChaotic.getAsBoolean(),
+                acknowledged.get(),
+                refused.get(),
+                writes.lost(clock.millis()),
+                found,
+                measured.result());
+    }
+
+    private synchronized void tell() {
+        Optional<Progress> progress = Optional.of(progress());
+        if (!progress.equals(told)) {
+            told = progress;
+            journal.append("workload", progress.get());
+        }
+    }
+
+    private NodeAccess anyNode() {
+        List<NodeAccess> running = backend.running();
+        if (running.isEmpty()) {
+            throw ClusterBackend.nothingRuns();
+        }
+        return running.get(ThreadLocalRandom.current().nextInt(running.size()));
+    }
+
+    private MeasuredSetting measured() {
+        Config now = watch.config();
+        if (!measured.config().equals(now)) {
+            measured = new MeasuredSetting(now);
+        }
+        return measured;
+    }
+
+    private static Set<Long> writesIn(Found found) {
+        Set<Long> writes = new TreeSet<>();
+        found.siblings().forEach(sibling -> Json.value(sibling).forEach(write -> writes.add(write.asLong())));
+        return writes;
+    }
+
+    /** Writes a key with what it has seen, and reads it back at once; others write the same key at the same time. */
+    private final class Client implements Runnable {
+        private final int group;
+        private String key = "";
+        private Found seen = new Found(List.of(), Context.none());
+
+        Client(int group) {
+            this.group = group;
+        }
+
+        /** A failure must not end the timer. */
+        @Override
+        public void run() {
+            long write = last.incrementAndGet();
+            String next = prefix + group + "-" + write / (WRITES_PER_KEY * (long) CLIENTS / CLIENTS_PER_KEY);
+            if (!key.equals(next)) {
+                key = next;
+                seen = new Found(List.of(), Context.none());
+            }
+            try {
+                write(write);
+            } catch (RuntimeException e) {
+                refused.incrementAndGet();
+                return;
+            }
+            try {
+                read(write);
+            } catch (RuntimeException e) {
+                // The next write knows what this client has seen before.
+            }
+        }
+
+        private void write(long write) {
+            MeasuredSetting setting = measured();
+            Set<Long> list = writesIn(seen);
+            list.add(write);
+            long began = System.nanoTime();
+            anyNode().put(key, Json.write(list), seen.context());
+            setting.wrote(System.nanoTime() - began);
+            writes.add(key, write);
+            acknowledged.incrementAndGet();
+        }
+
+        private void read(long write) {
+            MeasuredSetting setting = measured();
+            long began = System.nanoTime();
+            seen = anyNode().get(key);
+            setting.read(System.nanoTime() - began, !writesIn(seen).contains(write));
+        }
+    }
+
+    /** Asks all replicas of the next keys what they hold, while nothing is broken. */
+    private void check() {
+        try {
+            for (int i = 0; i < KEYS_PER_CHECK; i++) {
+                if (!isWhole()) {
+                    writes.excuse(clock.millis());
+                    found = 0;
+                    startRound();
+                    return;
+                }
+                if (!round.hasNext()) {
+                    found = forgotten + foundInRound;
+                    startRound();
+                    return;
+                }
+                check(round.next());
+            }
+        } catch (RuntimeException e) {
+            // Something has just broken.
+            startRound();
+        }
+    }
+
+    private boolean isWhole() {
+        return backend.faults().links().isEmpty()
+                && backend.ids().stream().allMatch(id -> backend.node(id).isPresent());
+    }
+
+    private void startRound() {
+        round = writes.keys().iterator();
+        foundInRound = 0;
+    }
+
+    private void check(String key) {
+        Set<Long> due = writes.of(key);
+        NodeAccess node = anyNode();
+        Found all = node.getFromAll(key);
+        int count = writes.checked(due, writesIn(all), clock.millis());
+        foundInRound += count;
+        if (count == due.size() && writes.keys().size() > KEYS_MAX) {
+            node.delete(key, all.context());
+            writes.forget(key);
+            forgotten += count;
+            foundInRound -= count;
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,363 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.ClusterView;
+import io.dynamo.api.MemberStatus;
+import io.dynamo.api.NodeInspector.Placement;
+import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.ClusterState.Belief;
+import io.dynamo.dashboard.model.ClusterState.Can;
+import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterState.Members;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the views of all nodes twice a second, and tells the pages when one has changed.
+ *
+ * <p>Thread: any.
+ */
+public final class ClusterWatch implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
+    private static final long PERIOD_MILLIS = 500;
+    private static final long CHECK_MILLIS = 50;
+    private static final long SOON_MILLIS = 20;
+
+    /** A little longer than nodes try to agree. */
+    private static final Duration CONFIGURED_LIMIT = Duration.ofSeconds(25);
+
+    private final ClusterBackend backend;
+    private final Journal journal;
+    private final HintTable hints;
+    private final GossipNews gossip;
+    private final Can can;
+    private final Clock clock = Clock.systemUTC();
+    // Nodes may still tell something after the end: it is ignored.
+    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
+            1,
+            task -> {
+                Thread thread = new Thread(task, "dashboard-watch");
+                thread.setDaemon(true);
+                return thread;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+    // What each node believes of the others: an age that grows is no change.
+    private final Map<String, Belief> beliefs = new TreeMap<>();
+    private final String store;
+    private volatile Optional<Layout> last = Optional.empty();
+    private volatile Runnable moved = () -> {};
+    private long settled;
+    private volatile String change = "";
+    private volatile String news = "";
+    private volatile long newsUntil;
+    private String told = "";
+    private final AtomicBoolean isSoon = new AtomicBoolean();
+    private volatile long toldMillis;
+
+    /**
+     * What all nodes agree on.
+     *
+     * @param placement the owners of the partitions
+     * @param members the members, and N, R and W
+     */
+    public record Layout(Placement placement, Membership members) {}
+
+    public ClusterWatch(ClusterBackend backend, Journal journal, EventReceiver.Parts parts, String store, Can can) {
+        this.backend = backend;
+        this.journal = journal;
+        this.hints = parts.hints();
+        this.gossip = parts.gossip();
+        this.store = store;
+        this.can = can;
+        hints.whenChanged(this::tellSoon);
+        var unused = timer.scheduleWithFixedDelay(this::look, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Calls this each time when partitions have got other owners, from now on. */
+    public void whenMoved(Runnable listener) {
+        moved = listener;
+    }
+
+    /** Returns N, R and W that requests use; the last known ones while no node runs. */
+    public Config config() {
+        return last.or(this::layout).map(layout -> shown(layout.members())).orElse(new Config(0, 0, 0));
+    }
+
+    /** Returns what the nodes agree on now, or did when the last one went down; empty if none ever ran. */
+    public Optional<Layout> layout() {
+        backend.running().stream()
+                .flatMap(node -> ask(() -> new Layout(
+                                node.inspect().placement(), node.admin().members()))
+                        .stream())
+                .findFirst()
+                .ifPresent(now -> last = Optional.of(now));
+        return last;
+    }
+
+    /**
+     * Changes N, R and W of the store that is shown.
+     *
+     * @return whether all running nodes use them now. If not, the change goes on: it waits for nodes that are down
+     */
+    public boolean configure(Config next) {
+        StoreQuorum wanted = new StoreQuorum(store, next.n(), next.r(), next.w());
+        ClusterAdmin admin = backend.anyNode().admin();
+        CompletableFuture<Membership> change = admin.change(wanted).toCompletableFuture();
+        BooleanSupplier isUsed = () -> backend.running().stream()
+                .allMatch(node -> node.admin().members().quorum(store).equals(wanted));
+        await(() -> change.isDone() || isUsed.getAsBoolean() || isWaiting(admin), CONFIGURED_LIMIT);
+        change.handle((done, why) -> Optional.ofNullable(why))
+                .getNow(Optional.empty())
+                .ifPresent(why -> {
+                    Throwable cause = why.getCause() == null ? why : why.getCause();
+                    throw new Problem.ProblemException(
+                            Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage())));
+                });
+        boolean isDone = change.isDone() || ask(isUsed::getAsBoolean).orElse(false);
+        if (isDone) {
+            ended("N = " + next.n() + ", R = " + next.r() + ", W = " + next.w());
+        }
+        return isDone;
+    }
+
+    /** Returns whether partitions move, which takes until all nodes are back. */
+    private boolean isWaiting(ClusterAdmin admin) {
+        return admin.members().phase() != Phase.STABLE
+                && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty() && !backend.isElsewhere(id));
+    }
+
+    /** Returns the change of members that is under way, in words; empty if there is none. */
+    public String change() {
+        return change;
+    }
+
+    public void begin(String words) {
+        change = words;
+        news = words;
+        newsUntil = Long.MAX_VALUE;
+        tell();
+    }
+
+    public void end(String words) {
+        change = "";
+        ended(words);
+    }
+
+    /** Later steps are changes by others, for which the dashboard has no words. */
+    private void ended(String words) {
+        news = words;
+        newsUntil = state().members().number();
+        tell();
+    }
+
+    /** A failure must not end the timer. */
+    private void look() {
+        try {
+            tell();
+        } catch (RuntimeException e) {
+            LOG.warn("the state of the cluster cannot be read", e);
+        }
+    }
+
+    /** Does not wait for the next look, unless there was news a moment ago: under load there always is. */
+    private void tellSoon() {
+        if (clock.millis() - toldMillis > PERIOD_MILLIS && isSoon.compareAndSet(false, true)) {
+            Runnable look = () -> {
+                isSoon.set(false);
+                look();
+            };
+            var unused = timer.schedule(look, SOON_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Tells the pages at once, if there is news. */
+    public synchronized void tell() {
+        ClusterState state = state();
+        last.map(Layout::members)
+                .filter(now -> now.phase() == Phase.STABLE && now.number() != settled)
+                .flatMap(now -> ask(() -> {
+                    moved.run();
+                    return now.number();
+                }))
+                .ifPresent(number -> settled = number);
+        String json = Json.write(state);
+        if (!json.equals(told)) {
+            told = json;
+            toldMillis = clock.millis();
+            journal.append("cluster", state);
+        }
+    }
+
+    public synchronized ClusterState state() {
+        Optional<Layout> layout = layout();
+        List<String> owners = layout.map(now -> now.placement().owners()).orElse(List.of());
+        List<ClusterState.Node> nodes =
+                backend.ids().stream().map(id -> node(id, owners)).toList();
+        Optional<Membership> members = layout.map(Layout::members);
+        boolean isMoving = change.isEmpty()
+                && members.filter(now -> now.phase() != Phase.STABLE).isPresent();
+        ClusterBackend.Description description = backend.description();
+        long number = members.map(Membership::number).orElse(0L);
+        return new ClusterState(
+                nodes,
+                new Members(
+                        number,
+                        members.map(now -> now.phase().name().toLowerCase(Locale.ROOT))
+                                .orElse(""),
+                        isMoving ? "Partitions get other owners" : change,
+                        can.join() ? backend.nextId().map(NodeIds::shown).orElse("") : "",
+                        number <= newsUntil ? news : "",
+                        gossip.informed()),
+                config(),
+                owners.size(),
+                description.mode(),
+                description.storage(),
+                can,
+                hints.all(),
+                backend.faults().links());
+    }
+
+    /** A cluster with fewer nodes than N has a replica on each. */
+    private Config shown(Membership now) {
+        StoreQuorum quorum = now.quorum(store);
+        int n = Math.min(quorum.n(), now.members().size());
+        return new Config(n, Math.min(quorum.r(), n), Math.min(quorum.w(), n));
+    }
+
+    /** Returns how many writes the running nodes keep for another, or still have to send to it. */
+    public long waitingFor(String target) {
+        return waitingFor(target, backend.ids());
+    }
+
+    private long waitingFor(String target, List<String> holders) {
+        return viewsOf(target, holders)
+                .mapToLong(member -> member.hints() + member.missedWrites())
+                .sum();
+    }
+
+    /** Returns what those of some nodes that run say of a member. */
+    private Stream<MemberStatus> viewsOf(String member, List<String> nodes) {
+        return nodes.stream()
+                .flatMap(id -> backend.node(id).stream())
+                .flatMap(node -> ask(node::view).stream())
+                .flatMap(view -> view.members().stream())
+                .filter(status -> status.id().equals(member));
+    }
+
+    /** Waits until nothing waits for a node any more where it can be reached from, or the time is over. */
+    public void awaitDelivery(String target, Duration limit) {
+        List<String> holders = backend.ids().stream()
+                .filter(id -> !backend.faults().get(id, target).isCut())
+                .toList();
+        await(() -> waitingFor(target, holders) == 0, limit);
+    }
+
+    /** Waits for a condition. Returns false if it does not hold in time. */
+    public boolean await(BooleanSupplier condition, Duration limit) {
+        CompletableFuture<Boolean> holds = new CompletableFuture<>();
+        Runnable check = () -> {
+            if (ask(condition::getAsBoolean).orElse(false)) {
+                holds.complete(true);
+            }
+        };
+        Future<?> checks = timer.scheduleWithFixedDelay(check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        boolean held = holds.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        checks.cancel(false);
+        return held;
+    }
+
+    private ClusterState.Node node(String id, List<String> owners) {
+        long asked = clock.millis();
+        Optional<ClusterView> view = backend.node(id).flatMap(node -> ask(node::view));
+        Map<String, Belief> believed = new TreeMap<>();
+        Map<String, Long> kept = new TreeMap<>();
+        Map<String, Long> missed = new TreeMap<>();
+        for (MemberStatus member : view.map(ClusterView::members).orElse(List.of())) {
+            String other = NodeIds.shown(member.id());
+            if (member.state() == MemberStatus.State.SELF) {
+                continue;
+            }
+            believed.put(other, belief(id, member));
+            if (member.hints() > 0) {
+                kept.put(other, member.hints());
+            } else {
+                hints.none(NodeIds.shown(id), other, asked);
+            }
+            if (member.missedWrites() > 0) {
+                missed.put(other, member.missedWrites());
+            }
+        }
+        if (gossip.isUninformed(NodeIds.shown(id))) {
+            backend.node(id)
+                    .flatMap(node -> ask(() -> node.admin().members().number()))
+                    .ifPresent(number -> gossip.knows(NodeIds.shown(id), number, asked));
+        }
+        int recovering = view.flatMap(ClusterView::recovery)
+                .map(RecoveryProgress::partitions)
+                .orElse(0);
+        boolean isElsewhere = backend.isElsewhere(id);
+        return new ClusterState.Node(
+                NodeIds.shown(id),
+                isElsewhere
+                        ? viewsOf(id, backend.ids()).anyMatch(status -> status.state() == MemberStatus.State.UP)
+                        : view.isPresent(),
+                isElsewhere,
+                backend.isPaused(id),
+                backend.faults().disk(id).toMillis(),
+                Collections.frequency(owners, id),
+                believed,
+                kept,
+                missed,
+                recovering);
+    }
+
+    /** A node may close while it is asked. */
+    private static <T> Optional<T> ask(Supplier<T> question) {
+        try {
+            return Optional.of(question.get());
+        } catch (IllegalStateException | Problem.ProblemException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Belief belief(String node, MemberStatus member) {
+        String state = member.state().name().toLowerCase(Locale.ROOT);
+        return beliefs.compute(
+                node + " " + member.id(),
+                (ignored, known) -> known != null && known.state().equals(state)
+                        ? known
+                        : new Belief(state, clock.millis() - member.since().toMillis(), member.why()));
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

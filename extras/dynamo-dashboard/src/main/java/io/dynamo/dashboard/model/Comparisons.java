@@ -1,0 +1,66 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.NodeEvent;
+import io.dynamo.dashboard.backend.NodeIds;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the last exchange of each partition and pair of owners that found a difference (anti-entropy, Dynamo §4.7).
+ *
+ * <p>Thread: any.
+ */
+public final class Comparisons {
+
+    private static final int KEPT_MAX = 1_000;
+
+    /**
+     * One exchange.
+     *
+     * @param a the node that began it
+     * @param b the other owner
+     * @param partition the partition
+     * @param at when it ended, in milliseconds since 1970
+     * @param hashesCompared how many hashes were sent
+     * @param path the tree nodes that differed, from the root down
+     * @param keysDiffering how many keys one of the two had to bring up to date
+     */
+    public record Result(
+            String a, String b, int partition, long at, long hashesCompared, List<String> path, long keysDiffering) {}
+
+    private final Map<String, Result> kept = new LinkedHashMap<>();
+    private long equal;
+
+    synchronized Result add(NodeEvent.ReplicasCompared event) {
+        Result result = new Result(
+                NodeIds.shown(event.node()),
+                NodeIds.shown(event.with()),
+                event.partition(),
+                event.at().toEpochMilli(),
+                event.hashesCompared(),
+                event.path(),
+                event.keysDiffering());
+        if (result.keysDiffering() == 0) {
+            equal++;
+            return result;
+        }
+        String place = result.partition() + " " + result.a() + " " + result.b();
+        kept.remove(place);
+        kept.put(place, result);
+        if (kept.size() > KEPT_MAX) {
+            kept.remove(kept.keySet().iterator().next());
+        }
+        return result;
+    }
+
+    /** Returns the exchanges that found a difference, oldest first. */
+    public synchronized List<Result> differing() {
+        return List.copyOf(kept.values());
+    }
+
+    /** Returns how many exchanges found none. */
+    public synchronized long equal() {
+        return equal;
+    }
+}

@@ -1,0 +1,64 @@
+package io.dynamo.dashboard.model;
+
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Keeps the last 10,000 sentences about the cluster, for people. */
+public final class EventLog {
+
+    private static final int KEPT_MAX = 10_000;
+
+    /** Kinds of sentences, for the filter of the page. */
+    public enum Kind {
+        /** Reads and writes of applications. */
+        REQUEST,
+        /** Nodes that fail or return, links that are cut or work again, settings. */
+        NODE,
+        /** Hints, read repair and anti-entropy. */
+        REPAIR,
+        /** Membership. */
+        GOSSIP
+    }
+
+    /**
+     * One sentence.
+     *
+     * @param id grows by one
+     * @param at milliseconds since 1970
+     * @param kind for the filter
+     * @param text the sentence
+     * @param nodes the nodes it is about
+     */
+    public record Line(long id, long at, Kind kind, String text, List<String> nodes) {}
+
+    private final Journal journal;
+    private final Clock clock = Clock.systemUTC();
+    private final Deque<Line> kept = new ArrayDeque<>();
+    private long last;
+
+    public EventLog(Journal journal) {
+        this.journal = journal;
+    }
+
+    public synchronized void add(Kind kind, String text, List<String> nodes) {
+        Line line = new Line(++last, clock.millis(), kind, text, List.copyOf(nodes));
+        kept.addFirst(line);
+        if (kept.size() > KEPT_MAX) {
+            kept.removeLast();
+        }
+        journal.append("log", line);
+    }
+
+    /**
+     * Returns the newest lines, newest first.
+     *
+     * @param after the id of the last line that is known already
+     */
+    public synchronized List<Line> lines(long after, int max) {
+        Stream<Line> newer = kept.stream().takeWhile(line -> line.id() > after);
+        return newer.limit(max).toList();
+    }
+}

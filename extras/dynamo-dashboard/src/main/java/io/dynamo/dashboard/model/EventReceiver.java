@@ -1,0 +1,192 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.NodeEvent;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.model.EventLog.Kind;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/**
+ * Takes the events of all nodes and brings each to the part of the dashboard that shows it.
+ *
+ * <p>Thread: any; each node tells its events one after the other.
+ */
+public final class EventReceiver implements Consumer<NodeEvent> {
+
+    /** Background work always begins with this share of its full rate, and speeds up from there: only less is news. */
+    private static final double USUAL_SHARE = 1.0 / 32;
+
+    private final String store;
+    private final Journal journal;
+    private final EventLog log;
+    private final KeyHistories keys;
+    private final Traces traces;
+    private final HintTable hints;
+    private final Comparisons comparisons;
+    private final GossipNews gossip;
+    private final RoundTrips roundTrips;
+    private final BiPredicate<String, String> reaches;
+    private final ViewChanges views;
+    private final Set<String> slowed = ConcurrentHashMap.newKeySet();
+
+    public EventReceiver(
+            String store,
+            Journal journal,
+            EventLog log,
+            KeyHistories keys,
+            Parts parts,
+            BiPredicate<String, String> reaches) {
+        this.reaches = reaches;
+        this.views = new ViewChanges(log);
+        this.store = store;
+        this.journal = journal;
+        this.log = log;
+        this.keys = keys;
+        this.traces = parts.traces();
+        this.hints = parts.hints();
+        this.comparisons = parts.comparisons();
+        this.gossip = parts.gossip();
+        this.roundTrips = parts.roundTrips();
+    }
+
+    /**
+     * The tables that the events fill.
+     *
+     * @param traces of requests
+     * @param hints that wait
+     * @param comparisons of replicas
+     * @param gossip rounds of it
+     * @param roundTrips of messages to replicas
+     */
+    public record Parts(
+            Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip, RoundTrips roundTrips) {}
+
+    /** Java 17 has no pattern switch. */
+    @Override
+    public void accept(NodeEvent event) {
+        if (event instanceof NodeEvent.RequestDone done) {
+            requestDone(done);
+        } else if (event instanceof NodeEvent.RequestServed served) {
+            traces.served(served);
+        } else if (event instanceof NodeEvent.RecordChanged changed) {
+            recordChanged(changed);
+        } else if (event instanceof NodeEvent.HintStored stored) {
+            hintStored(stored);
+        } else if (event instanceof NodeEvent.HintDelivered delivered) {
+            hintDelivered(delivered);
+        } else if (event instanceof NodeEvent.ReplicasCompared compared) {
+            replicasCompared(compared);
+        } else if (event instanceof NodeEvent.GossipRound round) {
+            gossip.told(round);
+        } else if (event instanceof NodeEvent.ClusterChanged changed) {
+            gossip.told(changed);
+        } else if (event instanceof NodeEvent.MemberChanged changed) {
+            views.add(changed);
+        } else {
+            other(event);
+        }
+    }
+
+    private void requestDone(NodeEvent.RequestDone done) {
+        if (!store.equals(done.store())) {
+            return;
+        }
+        boolean isWatched = keys.isWatched(done.key());
+        var unused = traces.add(done, replica -> isWatched && reaches.test(done.node(), replica))
+                .thenAccept(trace -> {
+                    roundTrips.add(trace);
+                    if (isWatched) {
+                        journal.append("trace", trace);
+                        log.add(Kind.REQUEST, Sentences.request(trace), List.of(trace.entry()));
+                    }
+                });
+    }
+
+    private void recordChanged(NodeEvent.RecordChanged changed) {
+        if (store.equals(changed.record().store())
+                && keys.isWatched(changed.record().key())) {
+            keys.stored(changed.node(), changed.record());
+        }
+    }
+
+    private void hintStored(NodeEvent.HintStored stored) {
+        if (!store.equals(stored.store())) {
+            return;
+        }
+        boolean isPassing = reaches.test(stored.node(), stored.target());
+        hints.stored(stored, isPassing);
+        if (!isPassing && keys.isWatched(stored.key())) {
+            String holder = NodeIds.shown(stored.node());
+            String target = NodeIds.shown(stored.target());
+            log.add(Kind.REPAIR, holder + " keeps " + stored.key() + " for " + target, List.of(holder, target));
+        }
+    }
+
+    /** What the page plays when a fallback hands a write over. */
+    private record Delivered(String from, String to, String key, long at) {}
+
+    private void hintDelivered(NodeEvent.HintDelivered delivered) {
+        if (!store.equals(delivered.store())) {
+            return;
+        }
+        if (hints.delivered(delivered) && keys.isWatched(delivered.key())) {
+            String holder = NodeIds.shown(delivered.node());
+            String target = NodeIds.shown(delivered.target());
+            journal.append(
+                    "handoff",
+                    new Delivered(
+                            holder, target, delivered.key(), delivered.at().toEpochMilli()));
+            log.add(Kind.REPAIR, holder + " handed " + delivered.key() + " over to " + target, List.of(holder, target));
+        }
+    }
+
+    private void replicasCompared(NodeEvent.ReplicasCompared compared) {
+        Comparisons.Result result = comparisons.add(compared);
+        if (result.keysDiffering() > 0) {
+            journal.append("comparison", result);
+            log.add(Kind.REPAIR, Sentences.comparison(result), List.of(result.a(), result.b()));
+        }
+    }
+
+    private void throttleChanged(String node, double share) {
+        if (share >= USUAL_SHARE) {
+            slowed.remove(node);
+        } else if (slowed.add(node)) {
+            log.add(Kind.NODE, node + " slows its background work down, to make way for requests", List.of(node));
+        }
+    }
+
+    private void other(NodeEvent event) {
+        String node = NodeIds.shown(event.node());
+        if (event instanceof NodeEvent.RecoveryChanged recovery) {
+            int left = recovery.partitionsLeft();
+            log.add(
+                    Kind.REPAIR,
+                    left == 0
+                            ? node + " has copied all its partitions"
+                            : node + " copies partitions from the others: " + left + " left",
+                    List.of(node));
+        } else if (event instanceof NodeEvent.TombstoneRemoved removed && keys.isWatched(removed.key())) {
+            log.add(Kind.REPAIR, node + " has removed the tombstone of " + removed.key(), List.of(node));
+        } else if (event instanceof NodeEvent.HintRefused refused
+                && store.equals(refused.store())
+                && keys.isWatched(refused.key())) {
+            String target = NodeIds.shown(refused.target());
+            log.add(
+                    Kind.REPAIR,
+                    node + " could not hand " + refused.key() + " over to " + target + ", and tries again later: "
+                            + refused.reason(),
+                    List.of(node, target));
+        } else if (event instanceof NodeEvent.ThrottleChanged throttle) {
+            throttleChanged(node, throttle.share());
+        } else if (event instanceof NodeEvent.EventsLost lost) {
+            log.add(
+                    Kind.NODE,
+                    node + " was busier than the dashboard: " + lost.count() + " events are missing here",
+                    List.of(node));
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.dynamo.dashboard.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.LocalRecord;
+import io.dynamo.api.LocalRecord.ClockEntry;
+import io.dynamo.api.LocalRecord.LocalVersion;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Json;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the versions of one key from the records of all nodes: nodes forget replaced versions, people want to see them.
+ *
+ * <p>Thread: used by one at a time.
+ */
+public final class KeyHistory {
+
+    private static final int VERSIONS_MAX = 200;
+    private static final int CONTEXTS_MAX = 400;
+
+    /**
+     * What one node stores of the key.
+     *
+     * @param versions the dots of the versions
+     * @param old whether the node has missed a write
+     * @param hintFor the primaries for which it keeps the versions; empty if it is one itself
+     */
+    public record Holding(List<String> versions, boolean old, List<String> hintFor) {}
+
+    /** A write through the dashboard: its version is recognised by coordinator and value. */
+    private record Write(
+            String coordinator,
+            @Nullable JsonNode value,
+            List<String> parents,
+            String context,
+            CompletableFuture<Version> version) {}
+
+    private final Function<byte[], String> text;
+    private final Map<String, Version> versions = new LinkedHashMap<>();
+    private final Map<String, LocalRecord> records = new TreeMap<>();
+    private final Map<String, List<String>> seenBy = new LinkedHashMap<>();
+    private final List<Write> unmatched = new ArrayList<>();
+    private final Map<String, List<String>> actors = new TreeMap<>();
+    private int count;
+
+    KeyHistory(Function<byte[], String> text) {
+        this.text = text;
+    }
+
+    /**
+     * Takes what a node stores now.
+     *
+     * @return the versions that are new or known better than before
+     */
+    List<Version> stored(String node, LocalRecord record) {
+        LocalRecord before = records.put(node, record);
+        if (record.versions().isEmpty()) {
+            records.remove(node);
+        }
+        List<Version> changed = new ArrayList<>();
+        record.versions().stream()
+                .sorted(Comparator.comparing(LocalVersion::writtenAt))
+                .forEach(version -> {
+                    boolean isWriter = version.writtenBy().node().equals(node);
+                    String dot = dot(version.writtenBy());
+                    Version known = versions.get(dot);
+                    if (known == null || (isWriter && known.parents().isEmpty() && known.context() == null)) {
+                        changed.add(add(dot, version, record, replaced(before, record)));
+                    }
+                });
+        return changed;
+    }
+
+    private Version add(String dot, LocalVersion version, LocalRecord record, List<String> replaced) {
+        Version known = versions.get(dot);
+        String name = known == null ? "v" + ++count : known.name();
+        JsonNode value = version.value().map(text).map(Json::value).orElse(null);
+        ClockEntry writer = version.writtenBy();
+        Version found = new Version(
+                dot,
+                name,
+                value,
+                NodeIds.shown(writer.node()),
+                record.versions().size() == 1 ? clock(record.clock()) : clockAfter(replaced, writer),
+                replaced,
+                version.writtenAt().toEpochMilli(),
+                null);
+        versions.put(dot, found);
+        if (versions.size() > VERSIONS_MAX) {
+            versions.remove(versions.keySet().iterator().next());
+        }
+        unmatched.removeIf(write -> write.version().isDone());
+        return unmatched.stream()
+                .filter(write -> isOf(write, found))
+                .findFirst()
+                .map(write -> match(write, found))
+                .orElse(found);
+    }
+
+    /** The versions that a node stored before and stores no more. */
+    private static List<String> replaced(@Nullable LocalRecord before, LocalRecord now) {
+        List<String> kept = dots(now);
+        return before == null
+                ? List.of()
+                : dots(before).stream().filter(dot -> !kept.contains(dot)).toList();
+    }
+
+    /**
+     * Takes a write that was made through the dashboard, of which it is known what its writer had seen.
+     *
+     * @param coordinator the node that wrote it
+     * @param value null for a tombstone
+     * @param given the context that the writer gave
+     * @param got the context that it was answered with
+     * @return the version; done once a node has told of it
+     */
+    CompletableFuture<Version> written(String coordinator, @Nullable String value, String given, String got) {
+        Write write = new Write(
+                NodeIds.shown(coordinator),
+                value == null ? null : Json.value(value),
+                seenBy.getOrDefault(given, List.of()),
+                got,
+                new CompletableFuture<>());
+        unmatched.removeIf(known -> known.version().isDone());
+        List<Version> newestFirst = new ArrayList<>(versions.values());
+        Collections.reverse(newestFirst);
+        newestFirst.stream()
+                .filter(version -> isOf(write, version))
+                .findFirst()
+                .ifPresentOrElse(version -> match(write, version), () -> unmatched.add(write));
+        return write.version();
+    }
+
+    private static boolean isOf(Write write, Version version) {
+        return version.context() == null
+                && write.coordinator().equals(version.coordinator())
+                && Objects.equals(write.value(), version.value());
+    }
+
+    private Version match(Write write, Version version) {
+        unmatched.remove(write);
+        Version.Entry own = version.clock().stream()
+                .filter(entry -> version.dot().equals(entry.actor() + ":" + entry.counter()))
+                .findFirst()
+                .orElseGet(() -> entryOf(version.dot(), version.coordinator()));
+        Version known = version.with(write.parents(), clockAfter(write.parents(), own), write.context());
+        versions.put(version.dot(), known);
+        remember(write.context(), List.of(version.dot()));
+        write.version().complete(known);
+        return known;
+    }
+
+    /** Remembers which versions the writer knows that gives this context. */
+    void remember(String context, List<String> seen) {
+        seenBy.put(context, seen);
+        if (seenBy.size() > CONTEXTS_MAX) {
+            seenBy.remove(seenBy.keySet().iterator().next());
+        }
+    }
+
+    // --- clocks
+
+    private List<Version.Entry> clock(List<ClockEntry> clock) {
+        return Version.merge(List.of(clock.stream().map(this::entry).toList()));
+    }
+
+    private List<Version.Entry> clockAfter(List<String> parents, ClockEntry writer) {
+        return clockAfter(parents, entry(writer));
+    }
+
+    private List<Version.Entry> clockAfter(List<String> parents, Version.Entry writer) {
+        List<List<Version.Entry>> clocks = new ArrayList<>(List.of(List.of(writer)));
+        parents.stream().map(versions::get).filter(Objects::nonNull).forEach(p -> clocks.add(p.clock()));
+        return Version.merge(clocks);
+    }
+
+    private Version.Entry entryOf(String dot, String coordinator) {
+        int colon = dot.lastIndexOf(':');
+        return entry(new ClockEntry(coordinator, dot.substring(0, colon), Long.parseLong(dot.substring(colon + 1))));
+    }
+
+    /** A node counts anew after a restart; the second count is told apart from the first. */
+    private Version.Entry entry(ClockEntry entry) {
+        String node = NodeIds.shown(entry.node());
+        List<String> known = actors.computeIfAbsent(node, ignored -> new ArrayList<>());
+        if (!known.contains(entry.actor())) {
+            known.add(entry.actor());
+        }
+        int incarnation = known.indexOf(entry.actor()) + 1;
+        return new Version.Entry(node, entry.counter(), incarnation == 1 ? null : incarnation, entry.actor());
+    }
+
+    // --- what nodes store
+
+    /** Returns the versions that no node knows to be replaced. */
+    List<String> heads() {
+        return records.values().stream()
+                .flatMap(record -> dots(record).stream())
+                .distinct()
+                .filter(dot -> records.values().stream().noneMatch(record -> hasReplaced(record, dot)))
+                .sorted(Comparator.comparingInt(this::place))
+                .toList();
+    }
+
+    private int place(String dot) {
+        return new ArrayList<>(versions.keySet()).indexOf(dot);
+    }
+
+    private static boolean hasReplaced(LocalRecord record, String dot) {
+        return !dots(record).contains(dot)
+                && record.clock().stream()
+                        .anyMatch(entry -> dot.startsWith(entry.actor() + ":")
+                                && Long.parseLong(dot.substring(entry.actor().length() + 1)) <= entry.counter());
+    }
+
+    /** Forgets what nodes store that are primaries no more. Returns whether there was any. */
+    boolean ownersChanged(List<String> primaries) {
+        return records.entrySet()
+                .removeIf(stored -> !primaries.contains(stored.getKey())
+                        && stored.getValue().hintFor().isEmpty());
+    }
+
+    /** Returns what each node stores, by its id on the page. */
+    Map<String, Holding> holdings() {
+        List<String> heads = heads();
+        Map<String, Holding> holdings = new TreeMap<>();
+        records.forEach((node, record) -> {
+            List<String> dots = dots(record);
+            boolean old = dots.size() != heads.size() || !dots.containsAll(heads);
+            List<String> targets = record.hintFor().stream()
+                    .filter(target -> !knows(target, dots))
+                    .toList();
+            if (record.hintFor().isEmpty() || !targets.isEmpty()) {
+                holdings.put(NodeIds.shown(node), new Holding(dots, old, NodeIds.shown(targets)));
+            }
+        });
+        return holdings;
+    }
+
+    /** A hint names each primary that had not answered yet. Those that have the versions do not wait for it. */
+    private boolean knows(String node, List<String> dots) {
+        LocalRecord record = records.get(node);
+        return record != null && dots.stream().allMatch(dot -> dots(record).contains(dot) || hasReplaced(record, dot));
+    }
+
+    List<Version> versions() {
+        return List.copyOf(versions.values());
+    }
+
+    private static List<String> dots(LocalRecord record) {
+        return record.versions().stream()
+                .map(version -> dot(version.writtenBy()))
+                .toList();
+    }
+
+    private static String dot(ClockEntry entry) {
+        return entry.actor() + ":" + entry.counter();
+    }
+}

@@ -1,0 +1,121 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.NodeEvent.RequestDone;
+import io.dynamo.api.NodeEvent.RequestServed;
+import io.dynamo.api.Trace.Message;
+import io.dynamo.api.Trace.What;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The messages of a request at their true times. A trace only knows when its coordinator sent a message and got the answer; the
+ * replicas tell when they had it. All nodes that the dashboard hears run on this machine, so that they share a clock.
+ */
+final class PlacedMessages {
+
+    private final List<Message> messages;
+
+    private PlacedMessages(List<Message> messages) {
+        this.messages = new ArrayList<>(messages);
+    }
+
+    /** Returns the messages in the order in which they were sent, also answers that the coordinator has not got in time. */
+    static List<Message> of(RequestDone done, List<RequestServed> served) {
+        PlacedMessages placed = new PlacedMessages(done.trace().messages());
+        Instant begun = begun(done);
+        for (RequestServed one : served) {
+            Duration answered = Duration.between(begun, one.at());
+            placed.place(one.node(), answered.minus(one.took()), answered);
+        }
+        placed.messages.sort(Comparator.comparing(Message::at));
+        return placed.messages;
+    }
+
+    /**
+     * Returns the messages of a write that was passed on, with those of its coordinator in the place of the estimates.
+     *
+     * @param asked what the node has told that passed it on
+     * @param coordinated what the coordinator has told
+     * @param others the messages of the coordinator at their true times
+     */
+    static List<Message> of(RequestDone asked, RequestDone coordinated, List<Message> others) {
+        PlacedMessages placed = new PlacedMessages(asked.trace().messages().stream()
+                .filter(message -> message.what() == What.FORWARD
+                        || message.to().equals(asked.node()) && message.what() != What.WRITE)
+                .toList());
+        Duration later = Duration.between(begun(asked), begun(coordinated));
+        placed.place(coordinated.node(), later, later.plus(coordinated.trace().quorumAt()));
+        others.forEach(message -> placed.messages.add(timed(
+                message,
+                message.at().plus(later),
+                message.at().plus(message.took()).plus(later),
+                message.lost())));
+        placed.messages.sort(Comparator.comparing(Message::at));
+        return placed.messages;
+    }
+
+    private static Instant begun(RequestDone done) {
+        return done.at().minus(done.trace().doneAt());
+    }
+
+    private void place(String replica, Duration arrived, Duration answered) {
+        // A message may have been sent again: the last one before it arrived is the one that did.
+        Optional<Message> question = messages.stream()
+                .filter(message ->
+                        message.to().equals(replica) && (isQuestion(message) || message.what() == What.FORWARD))
+                .reduce((first, next) -> next.at().compareTo(arrived) > 0 ? first : next);
+        if (question.isEmpty()) {
+            return;
+        }
+        Message sent = question.get();
+        Optional<Message> answer = messages.stream()
+                .filter(message -> message.from().equals(replica) && isAnswer(message))
+                .filter(message -> message.at().compareTo(sent.at()) >= 0)
+                .findFirst();
+        Duration end = answer.map(back -> back.at().plus(back.took())).orElse(answered);
+        Duration there = between(sent.at(), arrived, end);
+        Duration back = between(there, answered, end);
+        messages.set(messages.indexOf(sent), timed(sent, sent.at(), there, false));
+        answer.ifPresentOrElse(
+                message -> messages.set(messages.indexOf(message), timed(message, back, end, false)),
+                // The coordinator has not got it in time, or not at all.
+                () -> messages.add(new Message(
+                        back,
+                        Duration.ZERO,
+                        replica,
+                        sent.from(),
+                        sent.what() == What.READ ? What.ANSWER : What.ACK,
+                        sent.hintFor(),
+                        true,
+                        "")));
+    }
+
+    static boolean isQuestion(Message message) {
+        return message.what() == What.READ || message.what() == What.WRITE;
+    }
+
+    private static boolean isAnswer(Message message) {
+        return message.what() == What.ANSWER || message.what() == What.ACK;
+    }
+
+    /** Two clocks of one machine may differ by a microsecond. */
+    private static Duration between(Duration first, Duration time, Duration last) {
+        return time.compareTo(first) < 0 ? first : time.compareTo(last) > 0 ? last : time;
+    }
+
+    private static Message timed(Message message, Duration at, Duration until, boolean isLost) {
+        return new Message(
+                at,
+                until.minus(at),
+                message.from(),
+                message.to(),
+                message.what(),
+                message.hintFor(),
+                isLost,
+                message.detail());
+    }
+}

@@ -1,0 +1,40 @@
+package io.dynamo.dashboard.model;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Puts events into words, for the log. */
+public final class Sentences {
+
+    private Sentences() {}
+
+    static String request(RequestTrace trace) {
+        String what = trace.operation().substring(0, 1).toUpperCase(Locale.ROOT)
+                + trace.operation().substring(1) + " " + trace.key() + ": ";
+        if (!trace.ok()) {
+            return what + trace.problem();
+        }
+        List<String> answered = trace.replicas().stream()
+                .filter(RequestTrace.Replica::ok)
+                .map(replica -> replica.hintFor() == null
+                        ? replica.node()
+                        : replica.node() + " (for " + replica.hintFor() + ")")
+                .distinct()
+                .toList();
+        return what + and(answered) + (trace.operation().equals("get") ? " answered" : " stored it");
+    }
+
+    static String comparison(Comparisons.Result result) {
+        return result.a() + " and " + result.b() + " compared partition " + result.partition() + ": "
+                + result.keysDiffering() + (result.keysDiffering() == 1 ? " key" : " keys") + " differed after "
+                + result.hashesCompared() + " hashes";
+    }
+
+    /** Joins words as in {@code A, B and C}. */
+    public static String and(List<String> words) {
+        int last = words.size() - 1;
+        return last < 1
+                ? String.join("", words)
+                : String.join(", ", words.subList(0, last)) + " and " + words.get(last);
+    }
+}

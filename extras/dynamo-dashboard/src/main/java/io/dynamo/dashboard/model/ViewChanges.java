@@ -1,0 +1,81 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.NodeEvent.MemberChanged;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.model.EventLog.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Puts into one sentence what several nodes find out within a moment: that a member is silent, or answers again.
+ *
+ * <p>Thread: any.
+ */
+final class ViewChanges {
+
+    private static final long MOMENT_MILLIS = 1_500;
+
+    private record Change(String node, String member, boolean isUp) {}
+
+    private final EventLog log;
+    private final Executor later = CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+    private final List<Change> changes = new ArrayList<>();
+
+    ViewChanges(EventLog log) {
+        this.log = log;
+    }
+
+    synchronized void add(MemberChanged event) {
+        if (event.to() == State.PROBING) {
+            return;
+        }
+        if (changes.isEmpty()) {
+            later.execute(this::tell);
+        }
+        Change change = new Change(NodeIds.shown(event.node()), NodeIds.shown(event.member()), event.to() == State.UP);
+        if (!changes.contains(change)) {
+            changes.add(change);
+        }
+    }
+
+    private synchronized void tell() {
+        for (boolean isUp : new boolean[] {false, true}) {
+            List<Change> left = new ArrayList<>(
+                    changes.stream().filter(change -> change.isUp() == isUp).toList());
+            while (!left.isEmpty()) {
+                List<Change> byMember = largest(left, Change::member);
+                List<Change> byNode = largest(left, Change::node);
+                List<Change> group = byNode.size() > byMember.size() ? byNode : byMember;
+                log.add(Kind.GOSSIP, sentence(group), names(group, Change::node));
+                left.removeAll(group);
+            }
+        }
+        changes.clear();
+    }
+
+    private static List<Change> largest(List<Change> changes, Function<Change, String> by) {
+        Map<String, List<Change>> groups = new TreeMap<>();
+        changes.forEach(change -> groups.computeIfAbsent(by.apply(change), ignored -> new ArrayList<>())
+                .add(change));
+        return groups.values().stream().max(Comparator.comparingInt(List::size)).orElse(List.of());
+    }
+
+    private static List<String> names(List<Change> group, Function<Change, String> name) {
+        return group.stream().map(name).distinct().sorted().toList();
+    }
+
+    private static String sentence(List<Change> group) {
+        List<String> nodes = names(group, Change::node);
+        String members = Sentences.and(names(group, Change::member));
+        String have = Sentences.and(nodes) + (nodes.size() == 1 ? " has " : " have ");
+        return have + (group.get(0).isUp() ? "an answer from " + members + " again" : "no answer from " + members);
+    }
+}

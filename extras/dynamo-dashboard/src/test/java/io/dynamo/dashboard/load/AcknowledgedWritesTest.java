@@ -1,0 +1,46 @@
+package io.dynamo.dashboard.load;
+
+import static io.dynamo.dashboard.load.AcknowledgedWrites.MISSING_MILLIS_MAX;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class AcknowledgedWritesTest {
+
+    private final AcknowledgedWrites writes = new AcknowledgedWrites();
+
+    @Test
+    void writeThatIsNowhere_isLostAfterAMinute_unlessItTurnsUp() {
+        writes.add("k", 1);
+        writes.add("k", 2);
+
+        assertThat(writes.checked(writes.of("k"), Set.of(1L), 0)).isEqualTo(1);
+
+        assertThat(writes.lost(MISSING_MILLIS_MAX - 1)).isZero();
+        assertThat(writes.lost(MISSING_MILLIS_MAX)).isEqualTo(1);
+        assertThat(writes.checked(writes.of("k"), Set.of(1L, 2L), MISSING_MILLIS_MAX))
+                .isEqualTo(2);
+        assertThat(writes.lost(MISSING_MILLIS_MAX)).isZero();
+    }
+
+    @Test
+    void writeThatIsMissingWhileSomethingIsBroken_isNotLost() {
+        writes.add("k", 1);
+        writes.checked(writes.of("k"), Set.of(), 0);
+
+        writes.excuse(MISSING_MILLIS_MAX - 1);
+
+        assertThat(writes.lost(MISSING_MILLIS_MAX)).isZero();
+    }
+
+    @Test
+    void writeThatIsLost_staysSo_whenSomethingBreaksLater() {
+        writes.add("k", 1);
+        writes.checked(writes.of("k"), Set.of(), 0);
+
+        writes.excuse(MISSING_MILLIS_MAX);
+
+        assertThat(writes.lost(MISSING_MILLIS_MAX)).isEqualTo(1);
+    }
+}

@@ -1,0 +1,60 @@
+package io.dynamo.dashboard.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.LocalRecord;
+import io.dynamo.api.LocalRecord.ClockEntry;
+import io.dynamo.api.LocalRecord.LocalVersion;
+import io.dynamo.dashboard.backend.WatchedKeys;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class KeyHistoriesTest {
+
+    private final KeyHistories histories =
+            new KeyHistories(new Journal(0), value -> new String(value, StandardCharsets.UTF_8));
+
+    @Test
+    void keyThatIsStillLookedAt_outlivesThoseThatNobodyLooksAt() {
+        for (int i = 0; i < WatchedKeys.KEYS_MAX; i++) {
+            histories.watch("k" + i);
+        }
+
+        histories.watch("k0");
+        histories.watch("new");
+
+        assertThat(histories.isWatched("k0")).isTrue();
+        assertThat(histories.isWatched("k1")).isFalse();
+    }
+
+    /** Events can be lost, so that no node ever tells of a write. */
+    @Test
+    void writeThatNobodyWaitsForAnyMore_isNotTakenForALaterOneWithItsValue() {
+        histories.watch("k");
+        histories.stored("a", record("\"old\""));
+        histories.found("k", List.of("\"old\""), Context.none());
+        histories.written("k", "a", "\"new\"", Context.none(), Context.none()).cancel(false);
+
+        histories.stored("a", record("\"old\"", "\"new\""));
+
+        List<Version> versions = histories.view("k").orElseThrow().versions();
+        assertThat(versions).extracting(Version::name).containsExactly("v1", "v2");
+        assertThat(versions.get(1).parents()).isEmpty();
+    }
+
+    /** All siblings are written by one node. */
+    private static LocalRecord record(String... siblings) {
+        List<LocalVersion> versions = IntStream.range(0, siblings.length)
+                .mapToObj(i -> new LocalVersion(
+                        new ClockEntry("a", "a1", i + 1),
+                        Instant.ofEpochMilli(i),
+                        Optional.of(siblings[i].getBytes(StandardCharsets.UTF_8))))
+                .toList();
+        return new LocalRecord("data", "k", versions, List.of(new ClockEntry("a", "a1", siblings.length)), List.of());
+    }
+}

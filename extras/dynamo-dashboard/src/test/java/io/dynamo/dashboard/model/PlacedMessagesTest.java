@@ -1,0 +1,40 @@
+package io.dynamo.dashboard.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.NodeEvent.Operation;
+import io.dynamo.api.NodeEvent.RequestDone;
+import io.dynamo.api.NodeEvent.RequestServed;
+import io.dynamo.api.Trace;
+import io.dynamo.api.Trace.Message;
+import io.dynamo.api.Trace.What;
+import io.dynamo.dashboard.model.RequestTrace.Replica;
+import io.dynamo.dashboard.model.RequestTrace.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class PlacedMessagesTest {
+
+    /** The replica has stored the version after 3 ms. Its coordinator has waited for 50 ms, and not heard of it. */
+    @Test
+    void answerThatDidNotArrive_isLost_andNoAcknowledgement() {
+        Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", What.WRITE, List.of(), true, "");
+        Trace trace =
+                new Trace("a", List.of("a", "b"), 2, 1, List.of(sent), Duration.ofMillis(1), Duration.ofMillis(50));
+        Instant begun = Instant.EPOCH;
+        RequestDone done =
+                new RequestDone("a", begun.plusMillis(50), Operation.PUT, "data", "k", Optional.empty(), 1, "", trace);
+        RequestServed served = new RequestServed("b", begun.plusMillis(3), "data", "k", "a", 1, Duration.ofMillis(2));
+
+        RequestTrace placed = RequestTrace.of(1, done, PlacedMessages.of(done, List.of(served)));
+
+        assertThat(placed.messages())
+                .containsExactly(
+                        new Step(0, 1_000, "A", "B", "write", List.of(), false),
+                        new Step(3_000, 0, "B", "A", "ack", List.of(), true));
+        assertThat(placed.replicas()).extracting(Replica::ok).containsExactly(false);
+    }
+}
