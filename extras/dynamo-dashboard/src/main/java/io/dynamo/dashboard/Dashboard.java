@@ -45,6 +45,25 @@ import java.util.function.Supplier;
  */
 public final class Dashboard implements AutoCloseable {
 
+    private static final PageFiles PAGE = new PageFiles(Dashboard.class, "page");
+    private static final List<String> FILES = List.of(
+            "dashboard.css",
+            "cluster.js",
+            "draw.js",
+            "gossip.js",
+            "hints.js",
+            "log.js",
+            "main.js",
+            "members.js",
+            "menu.js",
+            "quorum.js",
+            "requests.js",
+            "ring.js",
+            "tours.js",
+            "trace.js",
+            "trees.js",
+            "versions.js");
+
     private final ClusterBackend backend;
     private final Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
     private final EventStreams streams = new EventStreams(journal);
@@ -131,7 +150,7 @@ public final class Dashboard implements AutoCloseable {
      * @param path where the page is, for example {@code /dashboard}; empty for the root
      */
     public void addTo(RoutesConfig routes, String path) {
-        PageFiles.addTo(routes, path);
+        PAGE.addTo(routes, path, FILES);
         String api = path + "/api";
         read(routes, api + "/cluster", insight::cluster);
         read(routes, api + "/ring", ring::ring);
@@ -148,7 +167,7 @@ public final class Dashboard implements AutoCloseable {
                 api + "/latency",
                 ctx -> parts.roundTrips().forecast(watch.config().n()));
         read(routes, api + "/workload", workload::progress);
-        byte[] description = PageFiles.read("openapi.json");
+        byte[] description = PAGE.read("openapi.json");
         routes.get(
                 api + "/openapi.json",
                 ctx -> ctx.contentType("application/json").result(description));
@@ -176,17 +195,17 @@ public final class Dashboard implements AutoCloseable {
     }
 
     private static void read(RoutesConfig routes, String path, Function<Context, Object> answer) {
-        routes.get(path, answered(ctx -> json(ctx, answer.apply(ctx))));
+        routes.get(path, answered(ctx -> Json.send(ctx, answer.apply(ctx))));
     }
 
     private static Handler change(boolean isAllowed, Function<Context, Object> answer) {
         return answered(ctx -> {
-            OriginCheck.sameOrigin(ctx);
+            OriginCheck.requireSameOrigin(ctx);
             if (!isAllowed) {
-                throw new Problem.ProblemException(
-                        Problem.of(403, "Read-only", "this dashboard only shows the cluster"));
+                throw Problem.of(403, "Read-only", "this dashboard only shows the cluster")
+                        .exception();
             }
-            json(ctx, answer.apply(ctx));
+            Json.send(ctx, answer.apply(ctx));
         });
     }
 
@@ -196,13 +215,9 @@ public final class Dashboard implements AutoCloseable {
             try {
                 route.handle(ctx);
             } catch (Exception e) {
-                Failures.send(ctx, Failures.of(ctx, e).withNodes(NodeIds::shown));
+                Failures.send(ctx, e, NodeIds::shown);
             }
         };
-    }
-
-    private static void json(Context ctx, Object answer) {
-        ctx.header("Cache-Control", "no-store").contentType("application/json").result(Json.write(answer));
     }
 
     /** Disconnects the pages, and listens to the nodes no more. They go on. */

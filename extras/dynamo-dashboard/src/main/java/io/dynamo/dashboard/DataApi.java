@@ -1,6 +1,5 @@
 package io.dynamo.dashboard;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Context;
 import io.dynamo.api.NodeEvent.Operation;
@@ -14,6 +13,7 @@ import io.dynamo.dashboard.http.Failures;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Traces;
@@ -52,7 +52,6 @@ final class DataApi {
      * @param context give it to the next write, which then replaces this one
      * @param traceId names the trace
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     record Written(
             String key,
             boolean success,
@@ -80,7 +79,6 @@ final class DataApi {
      * @param context give it to a write that replaces what was read
      * @param traceId names the trace
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     record Read(
             String key,
             String coordinator,
@@ -101,7 +99,6 @@ final class DataApi {
      * @param timestamp when it was written, in milliseconds since 1970
      * @param version its name in the history
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     record Sibling(
             JsonNode value,
             @Nullable List<Version.Entry> clock,
@@ -250,8 +247,8 @@ final class DataApi {
     /** The node that was asked for, or the first of the key's preference list that runs. */
     private String entry(String key, Optional<String> asked) {
         if (asked.isPresent()) {
-            String id = ring.known(asked.get())
-                    .orElseThrow(() -> Problem.badInput("node", Input.shown(asked.get()), ring.knownIds()));
+            String id =
+                    ring.known(asked.get()).orElseThrow(() -> Problem.badInput("node", asked.get(), ring.knownIds()));
             if (backend.isElsewhere(id)) {
                 throw Problem.badInput("node", NodeIds.shown(id), "a node of this process");
             }
@@ -266,8 +263,8 @@ final class DataApi {
 
     private NodeAccess node(String id) {
         return backend.node(id)
-                .orElseThrow(() -> new Problem.ProblemException(
-                        Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")));
+                .orElseThrow(() -> Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")
+                        .exception());
     }
 
     private record Traced<T>(T answer, Optional<RequestTrace> trace) {}
@@ -276,10 +273,9 @@ final class DataApi {
         Traces.Expected expected = traces.expect(operation, entry, key);
         try {
             return new Traced<>(request.get(), late(expected.trace()));
-        } catch (QuorumException | Problem.ProblemException e) {
+        } catch (QuorumException | ProblemException e) {
             Long trace = late(expected.trace()).map(RequestTrace::id).orElse(null);
-            throw new Problem.ProblemException(
-                    Failures.of(operation + " " + key, e).withTrace(trace));
+            throw Failures.of(operation + " " + key, e).withTrace(trace).exception();
         } finally {
             traces.forget(expected);
         }

@@ -122,11 +122,10 @@ final class FaultsApi {
             asked.add(value.textValue());
         }
         if (asked.isEmpty()) {
-            throw Problem.badInput(
-                    field, Input.shown(value.toString()), "a node or a list of nodes: " + ring.knownIds());
+            throw Problem.badInput(field, value.toString(), "a node or a list of nodes: " + ring.knownIds());
         }
         return asked.stream()
-                .map(id -> ring.known(id).orElseThrow(() -> Problem.badInput(field, Input.shown(id), ring.knownIds())))
+                .map(id -> ring.known(id).orElseThrow(() -> Problem.badInput(field, id, ring.knownIds())))
                 .toList();
     }
 }

@@ -60,7 +60,7 @@ final class InsightApi {
         String key = Input.key(ctx);
         return histories
                 .view(key)
-                .orElseThrow(() -> Problem.notFound("nothing has been seen of the key " + Input.shown(key)));
+                .orElseThrow(() -> Problem.notFound("nothing has been seen of the key " + Problem.shown(key)));
     }
 
     /** {@code GET /api/gossip}. */
@@ -82,8 +82,7 @@ final class InsightApi {
         }
         long number = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
         if (number < 0 || number > max) {
-            throw Problem.badInput(
-                    name, Input.shown(text), "a whole number" + (max == Long.MAX_VALUE ? "" : " up to " + max));
+            throw Problem.badInput(name, text, "a whole number" + (max == Long.MAX_VALUE ? "" : " up to " + max));
         }
         return number;
     }
@@ -92,6 +91,6 @@ final class InsightApi {
     Object trace(Context ctx) {
         String id = ctx.pathParam("id");
         return (id.matches("\\d{1,18}") ? parts.traces().find(Long.parseLong(id)) : Optional.<RequestTrace>empty())
-                .orElseThrow(() -> Problem.notFound("there is no trace " + Input.shown(id) + " any more"));
+                .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.shown(id) + " any more"));
     }
 }

@@ -9,6 +9,7 @@ import io.dynamo.api.MemberChange;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
@@ -126,8 +127,8 @@ final class MembersApi implements AutoCloseable {
         return new Plan(NodeIds.shown(change.node()), moved, copies, after);
     }
 
-    private static Problem.ProblemException conflict(String detail) {
-        return new Problem.ProblemException(Problem.of(CONFLICT, "Not now", detail));
+    private static ProblemException conflict(String detail) {
+        return Problem.of(CONFLICT, "Not now", detail).exception();
     }
 
     /** {@code POST /api/nodes}. */

@@ -118,8 +118,7 @@ final class MerkleApi {
         String asked = ctx.queryParam(name);
         return asked == null
                 ? Optional.empty()
-                : backend.node(ring.known(asked)
-                        .orElseThrow(() -> Problem.badInput(name, Input.shown(asked), ring.knownIds())));
+                : backend.node(ring.known(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
     }
 
     /** {@code POST /api/merkle/compare}: an exchange at once. */

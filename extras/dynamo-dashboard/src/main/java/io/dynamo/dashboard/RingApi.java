@@ -126,7 +126,7 @@ final class RingApi {
     String existing(String id) {
         return known(id)
                 .orElseThrow(() ->
-                        Problem.notFound("there is no node " + Input.shown(id) + "; the nodes are " + knownIds()));
+                        Problem.notFound("there is no node " + Problem.shown(id) + "; the nodes are " + knownIds()));
     }
 
     String knownIds() {

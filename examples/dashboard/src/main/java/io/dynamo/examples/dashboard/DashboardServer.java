@@ -8,6 +8,7 @@ import io.dynamo.dashboard.http.OriginCheck;
 import io.dynamo.dashboard.model.ClusterState.Can;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import java.util.List;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
 
 /** Serves a dashboard of its own on this machine. */
@@ -49,7 +50,7 @@ final class DashboardServer implements AutoCloseable {
                     new EagerContentHandler.RetainedContentLoaderFactory(BODY_BYTES_MAX, BODY_FRAMING_BYTES, true)));
         });
         config.jetty.modifyHttpConfiguration(settings -> settings.setSendServerVersion(false));
-        config.routes.before(OriginCheck::localHost);
+        config.routes.before(ctx -> OriginCheck.requireHost(ctx, List.of("localhost")));
         dashboard.addTo(config.routes, "");
         Failures.addTo(config.routes);
     }

@@ -4,91 +4,152 @@ import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Starts a cluster, and the dashboard that shows it. */
-public final class Main {
+@Command(
+        name = "java [-Ddynamo.KEY=VALUE ...] -jar dashboard.jar",
+        abbreviateSynopsis = true,
+        sortOptions = false,
+        usageHelpWidth = 120,
+        footer =
+                "%nEvery setting of a node can be given as a system property, for example -Ddynamo.cluster.partitions=1024.")
+public final class Main implements Runnable {
 
-    private static final int EXIT_FAILED = 1;
-    private static final int EXIT_USAGE = 2;
     private static final long CLOSE_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
 
-    private Main() {}
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
 
-    /**
-     * Runs until the process is asked to end.
-     *
-     * @param args see {@link Arguments#USAGE}
-     */
-    public static void main(String[] args) {
-        if (Arrays.asList(args).contains("--help")) {
-            System.out.print(Arguments.USAGE);
-            return;
+    private int port = 8001;
+    private int nodes = 5;
+    private boolean isInProcess = true;
+    private Optional<String> storage = Optional.empty();
+
+    @Option(names = "--open", order = 5, description = "opens the page in a browser")
+    boolean open;
+
+    @Option(names = "--help", order = 9, usageHelp = true, description = "prints this text")
+    boolean help;
+
+    @Option(
+            names = "--port",
+            order = 1,
+            paramLabel = "N",
+            description = "the HTTP port on loopback, 0 for any free port; default: 8001")
+    void port(String value) {
+        port = number("--port", value, 0, 65_535);
+    }
+
+    @Option(names = "--nodes", order = 2, paramLabel = "N", description = "the number of nodes, 3 to 20; default: 5")
+    void nodes(String value) {
+        nodes = number("--nodes", value, 3, 20);
+    }
+
+    @Option(
+            names = "--mode",
+            order = 3,
+            paramLabel = "NAME",
+            description =
+                    "in-process (default), or processes: one for each node, with gRPC and RocksDB in a temporary directory")
+    void mode(String value) {
+        isInProcess = value.equals("in-process");
+        require(isInProcess || value.equals("processes"), "--mode", value, "in-process, processes");
+    }
+
+    @Option(
+            names = "--storage",
+            order = 4,
+            paramLabel = "NAME",
+            description = "memory (default), or rocksdb, which keeps its data in data/dashboard")
+    void storage(String value) {
+        require(value.matches("memory|rocksdb"), "--storage", value, "memory, rocksdb");
+        storage = Optional.of(value);
+    }
+
+    private int number(String option, String value, int min, int max) {
+        int number = value.matches("\\d{1,9}") ? Integer.parseInt(value) : -1;
+        require(number >= min && number <= max, option, value, min + " to " + max);
+        return number;
+    }
+
+    private void require(boolean isValid, String option, String value, String allowed) {
+        if (!isValid) {
+            throw new ParameterException(spec.commandLine(), option + " " + value + "; allowed: " + allowed);
         }
-        quiet();
-        int exit = run(args);
+    }
+
+    /** Runs until the process is stopped. */
+    public static void main(String[] args) {
+        quietLibraries();
+        int exit = new CommandLine(new Main())
+                .setExecutionExceptionHandler(Main::report)
+                .execute(args);
         if (exit != 0) {
             System.exit(exit);
         }
     }
 
-    /**
-     * Logs warnings alone. Libraries that log through java.util.logging follow the file beside logback.xml. Both lie in a
-     * directory, so that an application that mounts the dashboard keeps its own.
-     */
-    static void quiet() {
-        System.setProperty("logback.configurationFile", "dashboard/logback.xml");
-        try (InputStream settings = Main.class.getResourceAsStream("/dashboard/logging.properties")) {
+    /** Prints an expected failure without a stack trace. */
+    private static int report(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+        if (e instanceof ConfigException
+                || e instanceof StorageFailedException
+                || e instanceof JavalinBindException
+                || e instanceof ProblemException) {
+            command.getErr().println(e.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        throw e;
+    }
+
+    /** Configures java.util.logging, which some libraries use, from {@code logging.properties}. */
+    static void quietLibraries() {
+        try (InputStream settings = Main.class.getResourceAsStream("/logging.properties")) {
             LogManager.getLogManager().readConfiguration(settings);
         } catch (IOException e) {
             throw new UncheckedIOException("logging.properties cannot be read", e);
         }
     }
 
-    /** Returns 0 once the dashboard is served, else the exit code. */
-    private static int run(String[] args) {
-        try {
-            serve(Arguments.parse(args));
-            return 0;
-        } catch (Arguments.UsageException e) {
-            System.err.println(e.getMessage() + System.lineSeparator());
-            System.err.print(Arguments.USAGE);
-            return EXIT_USAGE;
-        } catch (ConfigException | StorageFailedException | JavalinBindException | Problem.ProblemException e) {
-            System.err.println(e.getMessage());
-            return EXIT_FAILED;
-        } catch (RuntimeException e) {
-            e.printStackTrace();
-            return EXIT_FAILED;
-        }
-    }
-
-    private static void serve(Arguments arguments) {
+    @Override
+    public void run() {
+        require(
+                isInProcess || !storage.equals(Optional.of("memory")),
+                "--storage",
+                "memory",
+                "rocksdb, with --mode processes");
         DynamoConfig config = DynamoConfig.empty().withSystemProperties();
-        ClusterBackend cluster = arguments.isInProcess()
-                ? InProcessCluster.open(arguments.nodes(), arguments.storage(), config)
-                : ProcessCluster.open(arguments.nodes(), config);
+        ClusterBackend cluster = isInProcess
+                ? InProcessCluster.open(nodes, storage.orElse("memory"), config)
+                : ProcessCluster.open(nodes, config);
         DashboardServer server;
         try {
-            server = DashboardServer.start(cluster, arguments.port());
+            server = DashboardServer.start(cluster, port);
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server), "close"));
         String address = "http://localhost:" + server.port() + "/";
-        System.out.println("Dashboard: " + arguments.nodes() + " nodes in "
-                + (arguments.isInProcess() ? "this process" : "processes of their own") + ", storage "
+        System.out.println("Dashboard: " + nodes + " nodes in "
+                + (isInProcess ? "this process" : "processes of their own") + ", storage "
                 + cluster.description().storage());
         System.out.println("Open " + address + " in a browser; Ctrl-C stops");
-        if (arguments.open()) {
+        if (open) {
             Browser.open(address);
         }
     }

@@ -7,6 +7,7 @@ import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Outcome;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -116,14 +117,14 @@ final class NodeCalls {
         try {
             return answer.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof Problem.ProblemException problem ? problem : silent();
+            throw e.getCause() instanceof ProblemException problem ? problem : silent();
         }
     }
 
-    private Problem.ProblemException silent() {
-        return new Problem.ProblemException(
-                Problem.of(503, "Node not running", "node " + NodeIds.shown(node) + " does not answer")
-                        .with(Outcome.UNKNOWN));
+    private ProblemException silent() {
+        return Problem.failed(
+                        503, "Node not running", "node " + NodeIds.shown(node) + " does not answer", Outcome.UNKNOWN)
+                .exception();
     }
 
     /** Ends the calls that wait: the node answers no more. */
@@ -156,8 +157,7 @@ final class NodeCalls {
             return;
         }
         if (said.kind().equals(Said.PROBLEM)) {
-            answer.completeExceptionally(
-                    new Problem.ProblemException((Problem) ApiJson.read(said.data(), Problem.class)));
+            answer.completeExceptionally(((Problem) ApiJson.read(said.data(), Problem.class)).exception());
         } else {
             answer.complete(said.data());
         }

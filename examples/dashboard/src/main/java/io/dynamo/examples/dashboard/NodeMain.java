@@ -75,7 +75,7 @@ final class NodeMain implements NodeControl {
         PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
         // What libraries print must not get between the lines.
         System.setOut(System.err);
-        Main.quiet();
+        Main.quietLibraries();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
             @SuppressWarnings("unchecked")

@@ -91,8 +91,8 @@ final class NodeProcess {
                     .orTimeout(START_SECONDS_MAX, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
-            throw new Problem.ProblemException(
-                    Problem.of(503, "Node not running", "a node could not be started as a process"));
+            throw Problem.of(503, "Node not running", "a node could not be started as a process")
+                    .exception();
         }
     }
 
@@ -119,7 +119,8 @@ final class NodeProcess {
             started.inputReader(StandardCharsets.UTF_8).readLine();
             calls.fail();
         } catch (IOException e) {
-            throw Problem.notYet("this system has no shell that could pause a process");
+            throw Problem.of(501, "Not implemented", "pausing a process needs a POSIX shell")
+                    .exception();
         }
     }
 

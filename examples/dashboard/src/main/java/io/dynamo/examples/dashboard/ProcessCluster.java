@@ -7,7 +7,7 @@ import io.dynamo.dashboard.backend.ClusterFaults;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.WatchedKeys;
-import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -174,7 +174,7 @@ final class ProcessCluster implements ClusterBackend {
         for (NodeProcess node : runningProcesses()) {
             try {
                 news.accept(node.control());
-            } catch (Problem.ProblemException e) {
+            } catch (ProblemException e) {
                 if (node.isRunning()) {
                     throw e;
                 }

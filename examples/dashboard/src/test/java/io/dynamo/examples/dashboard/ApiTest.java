@@ -160,8 +160,10 @@ class ApiTest {
         Answer refused = api.put("/api/data/lonely", "1");
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.at("/required").asInt()).isEqualTo(2);
-        assertThat(refused.at("/acks").asInt()).isLessThan(2);
-        assertThat(refused.at("/replicas").findValuesAsText("node")).isNotEmpty();
+        assertThat(refused.at("/acknowledged").asInt()).isLessThan(2);
+        assertThat(refused.at("/replicas").findValuesAsText("node"))
+                .isNotEmpty()
+                .isSubsetOf(list);
         assertThat(refused.text("/detail")).startsWith("Only ");
     }
 
@@ -451,7 +453,7 @@ class ApiTest {
             String url = root + path.getKey().replace("{key}", "k").replace("{id}", "1");
             if (path.getValue().has("get") && !url.endsWith("/stream")) {
                 Answer answer = api.get(url);
-                if (answer.status() == 405 || answer.text("/detail").startsWith("there is nothing at")) {
+                if (answer.status() == 405 || answer.text("/detail").startsWith("there is no route")) {
                     missing.add(url);
                 }
             }

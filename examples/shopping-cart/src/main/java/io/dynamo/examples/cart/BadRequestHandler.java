@@ -1,7 +1,7 @@
 package io.dynamo.examples.cart;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.Problem;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpHeader;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Answers requests that match no route, such as one with a malformed URL, with {@link Problem} as well. */
 final class BadRequestHandler extends ErrorHandler {
 
-    private static final JsonMapper JSON = new JsonMapper();
-
     @Override
     protected void generateResponse(
             Request request,
@@ -26,16 +24,9 @@ final class BadRequestHandler extends ErrorHandler {
             @Nullable Throwable cause,
             Callback callback) {
         String title = HttpStatus.getMessage(code);
-        byte[] body = body(Problem.of(code, title, message == null ? title : message));
+        byte[] body = Json.write(Problem.of(code, title, message == null ? title : message))
+                .getBytes(StandardCharsets.UTF_8);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Problem.CONTENT_TYPE);
         response.write(true, ByteBuffer.wrap(body), callback);
-    }
-
-    private static byte[] body(Problem problem) {
-        try {
-            return JSON.writeValueAsBytes(problem);
-        } catch (JsonProcessingException e) {
-            return problem.title().getBytes(StandardCharsets.UTF_8);
-        }
     }
 }

@@ -1,15 +1,21 @@
 package io.dynamo.examples.cart;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.dynamo.api.Health;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.dashboard.Dashboard;
+import io.dynamo.dashboard.http.Failures;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.OriginCheck;
+import io.dynamo.dashboard.http.PageFiles;
+import io.dynamo.dashboard.http.Problem;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.router.Endpoint;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -43,10 +49,11 @@ final class CartServer implements AutoCloseable {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
     private static final int IDLE_MILLIS_MAX = 10_000;
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
-            .build();
+    private static final List<String> PAGE_FILES = List.of("cart.css", "cart.js", "members.js", "story.js");
+    private static final List<String> SAFE_METHODS = List.of("GET", "HEAD", "OPTIONS");
+
+    /** Probes may use any host name. */
+    private static final List<String> PROBES = List.of("/health", "/health/serving", "/metrics");
 
     /**
      * The response of {@code /health} and {@code /health/serving}. It has only these four fields, because load balancers
@@ -75,9 +82,9 @@ final class CartServer implements AutoCloseable {
         this.metrics = new Metrics(nodes);
         this.dashboard = Dashboard.of(
                 nodes::running, CartStore.NAME, AddWinsCart.CODEC, AddWinsCart.RECONCILER, AddWinsCart::items);
-        ForeignPages foreign = new ForeignPages(host);
+        List<String> names = List.of("localhost", host, machineName());
         this.http = Javalin.create(config -> {
-            config.routes.before(foreign::refuse);
+            config.routes.before(ctx -> refuseOtherSites(ctx, names));
             configure(config);
         });
         http.start(host, port);
@@ -119,7 +126,7 @@ final class CartServer implements AutoCloseable {
         });
         config.requestLogger.http(this::measure);
         config.routes.before(ctx -> ctx.header("X-Content-Type-Options", "nosniff"));
-        Page.addTo(config.routes);
+        new PageFiles(CartServer.class, "/page").addTo(config.routes, "", PAGE_FILES);
         dashboard.addTo(config.routes, "/dashboard");
         config.routes.get("/carts/{id}", ctx -> answer(ctx, ask(ctx, carts -> carts.read(cartId(ctx)))));
         config.routes.delete("/carts/{id}", ctx -> answer(ctx, ask(ctx, carts -> carts.delete(cartId(ctx)))));
@@ -127,7 +134,7 @@ final class CartServer implements AutoCloseable {
         config.routes.delete("/carts/{id}/items/{sku}", this::remove);
         config.routes.get("/health", ctx -> health(ctx, Health::ready));
         config.routes.get("/health/serving", ctx -> health(ctx, Health::serving));
-        config.routes.get("/nodes", ctx -> json(ctx, NodesView.of(nodes)));
+        config.routes.get("/nodes", ctx -> Json.send(ctx, NodesView.of(nodes)));
         if (nodes.canStop()) {
             config.routes.post("/nodes/{id}/stop", ctx -> change(ctx, "stopped already", nodes::stop));
             config.routes.post("/nodes/{id}/start", ctx -> change(ctx, "running already", nodes::start));
@@ -144,6 +151,23 @@ final class CartServer implements AutoCloseable {
         limited.setMaxSuspend(WAIT_MAX);
         limited.include(which);
         return limited;
+    }
+
+    private static void refuseOtherSites(Context ctx, List<String> hostNames) {
+        if (!PROBES.contains(ctx.path())) {
+            OriginCheck.requireHost(ctx, hostNames);
+        }
+        if (!SAFE_METHODS.contains(ctx.method().name())) {
+            OriginCheck.requireSameOrigin(ctx);
+        }
+    }
+
+    private static String machineName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
     }
 
     private static boolean hasLargeBody(Request request) {
@@ -169,34 +193,25 @@ final class CartServer implements AutoCloseable {
     private void health(Context ctx, Predicate<Health> asked) {
         Health health = nodes.health(nodeId(ctx));
         ctx.status(asked.test(health) ? 200 : 503);
-        json(ctx, HealthView.of(health));
+        Json.send(ctx, HealthView.of(health));
     }
 
     /** Stops or starts a node. Responds with 409 if it is stopped or running already. */
     private void change(Context ctx, String already, Predicate<String> change) {
         String asked = ctx.pathParam("id");
-        String id = known(asked).orElseThrow(() -> new Failures.NoSuchNodeException(asked, nodes.ids()));
+        String id = known(asked)
+                .orElseThrow(() ->
+                        Problem.notFound("no node " + asked + "; known nodes: " + String.join(", ", nodes.ids())));
         if (!change.test(id)) {
-            throw new Failures.AlreadyException("node " + id + " is " + already);
+            throw Problem.of(409, "Nothing to do", "node " + id + " is " + already)
+                    .exception();
         }
-        json(ctx, NodesView.NodeView.of(nodes, id));
+        Json.send(ctx, NodesView.NodeView.of(nodes, id));
     }
 
     private void answer(Context ctx, CartView cart) {
         metrics.answered(cart);
-        json(ctx, cart);
-    }
-
-    private static void json(Context ctx, Object answer) {
-        send(ctx, "application/json", answer);
-    }
-
-    static void send(Context ctx, String contentType, Object answer) {
-        try {
-            ctx.header("Cache-Control", "no-store").contentType(contentType).result(JSON.writeValueAsBytes(answer));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the response cannot be written as JSON", e);
-        }
+        Json.send(ctx, cart);
     }
 
     private static String cartId(Context ctx) {
@@ -208,11 +223,19 @@ final class CartServer implements AutoCloseable {
         String id = nodeId(ctx);
         try {
             return request.apply(new Carts(nodes.carts(id), timeout));
+        } catch (ValueException e) {
+            throw Problem.failed(
+                            500,
+                            "A stored cart cannot be read",
+                            "DELETE /carts/{id} removes it: " + e.getMessage(),
+                            e.outcome())
+                    .exception();
         } catch (IllegalStateException e) {
             if (nodes.view(id).isPresent() && nodes.health(id).live()) {
                 throw e;
             }
-            throw new Failures.NotRunningException(String.valueOf(e.getMessage()));
+            throw Problem.failed(503, "Node not running", String.valueOf(e.getMessage()), Outcome.NOT_APPLIED)
+                    .exception();
         }
     }
 

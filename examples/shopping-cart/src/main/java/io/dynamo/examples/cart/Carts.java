@@ -3,11 +3,14 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -143,19 +146,16 @@ final class Carts {
             }
             throw new CompletionException(e.getCause());
         } catch (TimeoutException | CancellationException e) {
-            throw new TimedOutException(operation, timeout);
+            throw timedOut(operation);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TimedOutException(operation, timeout);
+            throw timedOut(operation);
         }
     }
 
-    /** Thrown when a write was not acknowledged in time. It may still become visible. */
-    static final class TimedOutException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        TimedOutException(String operation, Duration timeout) {
-            super(operation + " was not acknowledged within " + timeout.toMillis() + " ms");
-        }
+    /** The write may still become visible. */
+    private ProblemException timedOut(String operation) {
+        String detail = operation + " was not acknowledged within " + timeout.toMillis() + " ms";
+        return Problem.failed(503, "Timed out", detail, Outcome.UNKNOWN).exception();
     }
 }

@@ -7,42 +7,106 @@ import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Starts the cart service with three nodes in this process or, with {@code --config}, with one node of a real cluster.
  */
-public final class Main {
+@Command(
+        name = "java [-Ddynamo.KEY=VALUE ...] -jar shopping-cart.jar",
+        abbreviateSynopsis = true,
+        sortOptions = false,
+        usageHelpWidth = 120,
+        footer =
+                "%nEvery setting of a node can be given as a system property, for example -Ddynamo.storage.engine=rocksdb.")
+public final class Main implements Runnable {
 
     private static final int LOCAL_PORT = 8080;
     private static final int FIRST_MEMBER_PORT = 8081;
-    private static final int EXIT_FAILED = 1;
-    private static final int EXIT_USAGE = 2;
     private static final String CLOSED = "Stopped; everything is closed";
     private static final long CLOSE_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
 
-    private Main() {}
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
 
-    /**
-     * Runs until the process is stopped.
-     *
-     * @param args the command line; see {@link Arguments#USAGE}
-     */
-    public static void main(String[] args) {
-        if (Arrays.asList(args).contains("--help")) {
-            System.out.print(Arguments.USAGE);
-            return;
+    private Optional<Path> file = Optional.empty();
+    private Optional<Integer> port = Optional.empty();
+    private String host = "127.0.0.1";
+
+    @Option(names = "--help", order = 9, usageHelp = true, description = "prints this text")
+    boolean help;
+
+    @Option(
+            names = "--config",
+            order = 1,
+            paramLabel = "FILE",
+            description =
+                    "runs one node of a real cluster, configured by this file; default: three nodes in this process")
+    void config(Path value) {
+        require(Files.isRegularFile(value), "--config", value.toString(), "an existing file");
+        file = Optional.of(value);
+    }
+
+    @Option(
+            names = "--port",
+            order = 2,
+            paramLabel = "N",
+            description =
+                    "the HTTP port, 0 for any free port; default: 8080, or with --config 8081 for the first member in the file, 8082 for the second, ...")
+    void port(String value) {
+        require(value.matches("\\d{1,5}") && Integer.parseInt(value) <= 65_535, "--port", value, "0 to 65535");
+        port = Optional.of(Integer.parseInt(value));
+    }
+
+    @Option(
+            names = "--host",
+            order = 3,
+            paramLabel = "ADDRESS",
+            description = "the address to listen on; default: 127.0.0.1")
+    void host(String value) {
+        require(!value.isBlank(), "--host", "(empty)", "an IP address or a host name");
+        host = value;
+    }
+
+    private void require(boolean isValid, String option, String value, String allowed) {
+        if (!isValid) {
+            throw new ParameterException(spec.commandLine(), option + " " + value + "; allowed: " + allowed);
         }
+    }
+
+    /** Runs until the process is stopped. */
+    public static void main(String[] args) {
         quietLibraries();
         followMovedNodes();
-        int exit = run(args);
+        int exit = new CommandLine(new Main())
+                .setExecutionExceptionHandler(Main::report)
+                .execute(args);
         if (exit != 0) {
             System.exit(exit);
         }
+    }
+
+    /** Prints an expected failure without a stack trace. */
+    private static int report(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+        if (e instanceof ConfigException || e instanceof StorageFailedException || e instanceof JavalinBindException) {
+            command.getErr().println(e.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        throw e;
     }
 
     /** Configures java.util.logging, which some libraries use, from {@code logging.properties}. */
@@ -60,46 +124,29 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    /** Starts the service. Returns the exit code, 0 if it is running. */
-    private static int run(String[] args) {
-        try {
-            start(Arguments.parse(args));
-            return 0;
-        } catch (Arguments.UsageException e) {
-            System.err.println(e.getMessage() + System.lineSeparator());
-            System.err.print(Arguments.USAGE);
-            return EXIT_USAGE;
-        } catch (ConfigException | StorageFailedException | JavalinBindException e) {
-            System.err.println(e.getMessage());
-            return EXIT_FAILED;
-        } catch (RuntimeException e) {
-            e.printStackTrace();
-            return EXIT_FAILED;
-        }
-    }
-
-    private static void start(Arguments arguments) {
-        DynamoConfig file = arguments.config().map(DynamoConfig::load).orElseGet(DynamoConfig::empty);
-        DynamoConfig config = file.withSystemProperties();
-        if (arguments.config().isPresent()) {
+    @Override
+    public void run() {
+        DynamoConfig config =
+                file.map(DynamoConfig::load).orElseGet(DynamoConfig::empty).withSystemProperties();
+        if (file.isPresent()) {
             SingleNode node = new SingleNode(config);
-            serve(node, arguments, port(arguments, config), config);
+            serve(node, config);
             node.open();
         } else {
-            serve(LocalNodes.open(config), arguments, port(arguments, config), config);
+            serve(LocalNodes.open(config), config);
         }
     }
 
-    private static void serve(Nodes nodes, Arguments arguments, int port, DynamoConfig config) {
+    private void serve(Nodes nodes, DynamoConfig config) {
         CartServer server;
         try {
-            server = CartServer.start(nodes, CartStore.timeout(config), arguments.host(), port);
+            server = CartServer.start(nodes, CartStore.timeout(config), host, httpPort(config));
         } catch (RuntimeException e) {
             nodes.close();
             throw e;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server, nodes), "close"));
-        boolean local = arguments.config().isEmpty();
+        boolean local = file.isEmpty();
         System.out.println("Cart service: "
                 + (local
                         ? "nodes " + String.join(", ", nodes.ids()) + " in this process"
@@ -113,13 +160,10 @@ public final class Main {
      * Returns the HTTP port: the one on the command line, or a different one for each member, so that all nodes can run
      * on one machine.
      */
-    static int port(Arguments arguments, DynamoConfig config) {
-        if (arguments.port().isPresent()) {
-            return arguments.port().get();
-        }
+    int httpPort(DynamoConfig config) {
         List<String> members = SingleNode.members(config);
         int place = members.indexOf(config.get("node.id").orElse(""));
-        return arguments.config().isEmpty() || place < 0 ? LOCAL_PORT : FIRST_MEMBER_PORT + place;
+        return port.orElse(file.isEmpty() || place < 0 ? LOCAL_PORT : FIRST_MEMBER_PORT + place);
     }
 
     /**

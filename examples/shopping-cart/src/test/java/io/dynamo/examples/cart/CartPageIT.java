@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.testkit.ContinuousIntegration;
 import io.dynamo.testkit.Tier;
+import io.dynamo.dashboard.http.Problem;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.dashboard.http.Problem;
 import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.IOException;
 import java.net.Socket;

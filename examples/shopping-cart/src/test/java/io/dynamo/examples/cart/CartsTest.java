@@ -13,6 +13,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.dashboard.http.ProblemException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -92,7 +93,7 @@ class CartsTest {
     void update_withoutAnswer_timesOut() {
         Carts impatient = new Carts(store(), Duration.ofMillis(1), () -> nanos);
         assertThatThrownBy(() -> impatient.add("x", "pen", 1, Optional.empty()))
-                .isInstanceOf(Carts.TimedOutException.class)
+                .isInstanceOf(ProblemException.class)
                 .hasMessage("update of cart x was not acknowledged within 1 ms");
     }
 

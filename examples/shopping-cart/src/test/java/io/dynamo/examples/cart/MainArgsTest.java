@@ -4,58 +4,51 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class MainArgsTest {
 
     private static final Path CONF = Path.of("conf");
 
-    @TempDir
-    private Path directory;
-
-    @Test
-    void parse_nothing_isThreeNodesOn8080() {
-        Arguments arguments = Arguments.parse();
-        assertThat(arguments.config()).isEmpty();
-        assertThat(arguments.host()).isEqualTo("127.0.0.1");
-        assertThat(Main.port(arguments, DynamoConfig.empty())).isEqualTo(8080);
+    private static Main parse(String... args) {
+        return CommandLine.populateCommand(new Main(), args);
     }
 
     @Test
-    void parse_bothForms_meanTheSame() throws Exception {
-        String file =
-                Files.writeString(directory.resolve("x.conf"), "dynamo {}").toString();
-        assertThat(Arguments.parse("--config", file, "--port", "0", "--host", "0.0.0.0"))
-                .isEqualTo(Arguments.parse("--config=" + file, "--port=0", "--host=0.0.0.0"));
-        assertThat(Main.port(Arguments.parse("--port", "9"), DynamoConfig.empty()))
-                .isEqualTo(9);
+    void port_byDefault_is8080() {
+        assertThat(parse().httpPort(DynamoConfig.empty())).isEqualTo(8080);
+    }
+
+    @Test
+    void port_inEitherForm_isUsed() {
+        assertThat(parse("--port", "9").httpPort(DynamoConfig.empty())).isEqualTo(9);
+        assertThat(parse("--port=9").httpPort(DynamoConfig.empty())).isEqualTo(9);
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "--prot 1|unknown argument '--prot'",
-                "8080|unknown argument '8080'",
-                "--port|--port needs a value",
-                "--port --config|--port needs a value",
+                "--prot 1|Unknown options: '--prot'",
+                "8080|Unmatched argument at index 0: '8080'",
+                "--port|Missing required parameter for option '--port'",
+                "--port --config|Expected parameter for option '--port'",
                 "--port x|--port x; allowed: 0 to 65535",
                 "--port -1|--port -1; allowed: 0 to 65535",
                 "--port 65536|--port 65536; allowed: 0 to 65535",
                 "--port 99999999999|--port 99999999999; allowed: 0 to 65535",
-                "--port 1 --port 2|--port is given twice",
-                "--config no/such.conf|--config no/such.conf: no such file",
-                "--host=|--host needs a value",
+                "--port 1 --port 2|'--port' (N) should be specified only once",
+                "--config no/such.conf|--config no/such.conf; allowed: an existing file",
+                "--host=|--host (empty); allowed: an IP address or a host name",
             })
     void parse_badArgument_isNamed(String line, String message) {
-        assertThatThrownBy(() -> Arguments.parse(line.split(" ")))
-                .isInstanceOf(Arguments.UsageException.class)
+        assertThatThrownBy(() -> parse(line.split(" ")))
+                .isInstanceOf(CommandLine.ParameterException.class)
                 .hasMessageContaining(message);
     }
 
@@ -64,9 +57,8 @@ class MainArgsTest {
     void readyFile_ofEachNode_hasItsOwnPortsAndDirectory(String id, int rest, String grpc) {
         Path file = CONF.resolve("node-" + id + ".conf");
         DynamoConfig config = DynamoConfig.load(file);
-        assertThat(Main.port(Arguments.parse("--config", file.toString()), config))
-                .isEqualTo(rest);
-        assertThat(Main.port(Arguments.parse("--config", file.toString(), "--port", "1"), config))
+        assertThat(parse("--config", file.toString()).httpPort(config)).isEqualTo(rest);
+        assertThat(parse("--config", file.toString(), "--port", "1").httpPort(config))
                 .isEqualTo(1);
         assertThat(config.get("node.id")).contains(id);
         assertThat(config.get("transport.grpc.port")).contains(grpc);

@@ -99,11 +99,11 @@ class MainIT {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"--port x|--port x; allowed: 0 to 65535", "--wrong|unknown argument '--wrong'"})
+            value = {"--port x|--port x; allowed: 0 to 65535", "--wrong|Unknown option: '--wrong'"})
     void badArgument_printsItAndTheUsage_exits2(String line, String message) {
         try (ServiceProcess service = ServiceProcess.start(directory, List.of(), line.split(" "))) {
             assertThat(service.exitCode()).isEqualTo(2);
-            assertThat(service.output()).startsWith(message).contains("Usage:", "--config FILE");
+            assertThat(service.output()).startsWith(message).contains("Usage:", "--config=FILE");
         }
     }
 

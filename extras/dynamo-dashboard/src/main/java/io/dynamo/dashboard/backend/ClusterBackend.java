@@ -2,6 +2,7 @@ package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.NodeEvent;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,8 +42,8 @@ public interface ClusterBackend extends AutoCloseable {
     }
 
     /** Returns the exception for a request that finds all nodes down. */
-    static Problem.ProblemException nothingRuns() {
-        return new Problem.ProblemException(Problem.of(503, "No node runs", "all nodes are down: revive one"));
+    static ProblemException nothingRuns() {
+        return Problem.of(503, "No node runs", "all nodes are down: revive one").exception();
     }
 
     /** Returns whether a member runs in a process that tells the dashboard nothing: it knows only what others believe of it. */

@@ -12,7 +12,6 @@ import java.util.Optional;
 public final class Input {
 
     private static final int KEY_BYTES_MAX = 1024;
-    private static final int SHOWN_MAX = 80;
 
     private Input() {}
 
@@ -24,7 +23,7 @@ public final class Input {
     public static String key(String field, String key) {
         int bytes = key.getBytes(StandardCharsets.UTF_8).length;
         if (key.isBlank() || bytes > KEY_BYTES_MAX) {
-            throw Problem.badInput(field, shown(key), "1 to " + KEY_BYTES_MAX + " bytes that are not all blank");
+            throw Problem.badInput(field, key, "1 to " + KEY_BYTES_MAX + " bytes that are not all blank");
         }
         return key;
     }
@@ -34,7 +33,7 @@ public final class Input {
         byte[] body = ctx.bodyAsBytes();
         JsonNode read = Json.read(body.length == 0 ? new byte[] {'{', '}'} : body);
         if (read == null || !read.isObject()) {
-            throw Problem.badInput("body", shown(ctx.body()), "a JSON object");
+            throw Problem.badInput("body", ctx.body(), "a JSON object");
         }
         return read;
     }
@@ -44,7 +43,7 @@ public final class Input {
         for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!allowed.contains(name)) {
-                throw Problem.badInput(shown(name), "(unknown field)", String.join(", ", allowed));
+                throw Problem.badInput(Problem.shown(name), "(unknown field)", String.join(", ", allowed));
             }
         }
     }
@@ -55,7 +54,7 @@ public final class Input {
             return Optional.empty();
         }
         if (!value.isTextual()) {
-            throw Problem.badInput(field, shown(value.toString()), "a text");
+            throw Problem.badInput(field, value.toString(), "a text");
         }
         return Optional.of(value.textValue());
     }
@@ -66,7 +65,7 @@ public final class Input {
             return Optional.empty();
         }
         if (!value.isInt() || value.intValue() < min || value.intValue() > max) {
-            throw Problem.badInput(field, shown(value.toString()), "a whole number from " + min + " to " + max);
+            throw Problem.badInput(field, value.toString(), "a whole number from " + min + " to " + max);
         }
         return Optional.of(value.intValue());
     }
@@ -77,7 +76,7 @@ public final class Input {
             return defaultValue;
         }
         if (!value.isBoolean()) {
-            throw Problem.badInput(field, shown(value.toString()), "true or false");
+            throw Problem.badInput(field, value.toString(), "true or false");
         }
         return value.booleanValue();
     }
@@ -87,11 +86,7 @@ public final class Input {
         try {
             return token.map(Context::fromToken).orElseGet(Context::none);
         } catch (InvalidContextException e) {
-            throw Problem.badInput("context", shown(token.orElse("")), "the context of an earlier answer for this key");
+            throw Problem.badInput("context", token.orElse(""), "the context of an earlier answer for this key");
         }
-    }
-
-    public static String shown(String text) {
-        return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.javalin.http.Context;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -42,5 +43,16 @@ public final class Json {
     public static JsonNode value(String text) {
         JsonNode read = read(text.getBytes(StandardCharsets.UTF_8));
         return read == null ? MAPPER.getNodeFactory().textNode(text) : read;
+    }
+
+    /** Sends a response that must not be cached. */
+    public static void send(Context ctx, Object body) {
+        send(ctx, "application/json", body);
+    }
+
+    static void send(Context ctx, String contentType, Object body) {
+        ctx.header("Cache-Control", "no-store")
+                .contentType(contentType)
+                .result(write(body).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -2,30 +2,39 @@ package io.dynamo.dashboard.http;
 
 import io.javalin.http.Context;
 import java.net.URI;
-import java.util.Set;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
-/** Refuses requests that a page of another site makes the browser send. Programs such as curl send none of these headers. */
+/**
+ * Refuses requests that a page of another site makes the browser send. Such a page can reach a server even if the server
+ * listens on loopback only.
+ */
 public final class OriginCheck {
 
-    private static final Set<String> LOCAL = Set.of("localhost", "127.0.0.1", "[::1]");
+    private static final List<String> OWN_SITES = List.of("same-origin", "none");
+    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
 
     private OriginCheck() {}
 
-    /** Refuses changes that do not come from this page. */
-    public static void sameOrigin(Context ctx) {
-        String site = ctx.header("Sec-Fetch-Site");
+    /** Refuses a request from a page of another origin. Programs such as curl send neither header, and pass. */
+    public static void requireSameOrigin(Context ctx) {
         String origin = ctx.header("Origin");
-        boolean isForeignSite = site != null && !site.equals("same-origin") && !site.equals("none");
-        if (isForeignSite || (origin != null && !authority(origin).equals(ctx.header("Host")))) {
-            throw refused("changes are accepted from the dashboard's own page and from programs, not from other sites");
+        if (origin != null && !authority(origin).equalsIgnoreCase(ctx.header("Host"))) {
+            throw refused("Origin", origin, "a page of this server");
+        }
+        String site = ctx.header("Sec-Fetch-Site");
+        if (site != null && !OWN_SITES.contains(site)) {
+            throw refused("Sec-Fetch-Site", site, String.join(", ", OWN_SITES));
         }
     }
 
-    /** Refuses names that another site has pointed at this machine. */
-    public static void localHost(Context ctx) {
-        String host = String.valueOf(ctx.header("Host")).replaceFirst(":\\d+$", "");
-        if (!LOCAL.contains(host)) {
-            throw refused("the dashboard is served to this machine alone, as localhost");
+    /** Refuses all host names but these: another site can point its name at this machine (DNS rebinding). Addresses pass. */
+    public static void requireHost(Context ctx, List<String> names) {
+        String host = String.valueOf(ctx.header("Host"));
+        String name = host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
+        if (!ADDRESS.matcher(name).matches() && names.stream().noneMatch(name::equalsIgnoreCase)) {
+            throw refused("Host", host, "an IP address, or a name of this server such as localhost");
         }
     }
 
@@ -37,7 +46,8 @@ public final class OriginCheck {
         }
     }
 
-    private static Problem.ProblemException refused(String detail) {
-        return new Problem.ProblemException(Problem.of(403, "Refused", detail));
+    private static ProblemException refused(String header, String value, String allowed) {
+        return Problem.of(403, "Refused", header + " = " + Problem.shown(value) + "; allowed: " + allowed)
+                .exception();
     }
 }

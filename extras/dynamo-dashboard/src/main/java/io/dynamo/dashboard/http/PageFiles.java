@@ -8,34 +8,20 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/** Serves the page: a few files, read once. Nothing is loaded from elsewhere, and the headers see to that. */
-public final class PageFiles {
+/**
+ * Serves the static files of a page. The security headers forbid loading anything from other servers.
+ *
+ * @param owner the class whose loader finds the files
+ * @param directory the resource directory, as {@link Class#getResource} names it
+ */
+public record PageFiles(Class<?> owner, String directory) {
 
-    private static final List<String> FILES = List.of(
-            "dashboard.css",
-            "cluster.js",
-            "draw.js",
-            "gossip.js",
-            "hints.js",
-            "log.js",
-            "main.js",
-            "members.js",
-            "menu.js",
-            "quorum.js",
-            "requests.js",
-            "ring.js",
-            "tours.js",
-            "trace.js",
-            "trees.js",
-            "versions.js");
     // The page positions what it draws by style attributes that scripts set; those are no inline styles.
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
             + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private PageFiles() {}
-
-    /** Serves the page below a path, which is empty or begins with a slash. */
-    public static void addTo(RoutesConfig routes, String path) {
+    /** Serves {@code index.html} and its scripts and style sheets below a path, which is empty or begins with a slash. */
+    public void addTo(RoutesConfig routes, String path, List<String> files) {
         byte[] index = read("index.html");
         routes.get(path + "/", ctx -> {
             if (ctx.path().endsWith("/")) {
@@ -45,7 +31,7 @@ public final class PageFiles {
                 ctx.redirect(ctx.path() + "/");
             }
         });
-        for (String file : FILES) {
+        for (String file : files) {
             byte[] bytes = read(file);
             String type = file.endsWith(".css") ? "text/css; charset=utf-8" : "text/javascript; charset=utf-8";
             routes.get(path + "/" + file, ctx -> send(ctx, type, bytes));
@@ -61,9 +47,8 @@ public final class PageFiles {
                 .result(bytes);
     }
 
-    public static byte[] read(String file) {
-        try (InputStream in = Objects.requireNonNull(
-                PageFiles.class.getResourceAsStream("/io/dynamo/dashboard/page/" + file), file)) {
+    public byte[] read(String file) {
+        try (InputStream in = Objects.requireNonNull(owner.getResourceAsStream(directory + "/" + file), file)) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file, e);

@@ -1,107 +1,121 @@
 package io.dynamo.dashboard.http;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.ReplicaAnswer;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer that is not the one asked for (RFC 9457, {@code application/problem+json}).
+ * The body of an error response (RFC 9457).
  *
  * @param title the kind of problem
- * @param status the HTTP status
  * @param detail what is wrong with this request
- * @param field the input that is wrong
- * @param allowed what may be given there
- * @param outcome what is known about a write that failed
- * @param required how many replicas had to answer
- * @param acks how many did
- * @param replicas what each replica answered
- * @param traceId names the trace of the request
- * @param context gives a write the knowledge of a read that found nothing
+ * @param field the name of the invalid input
+ * @param outcome whether a failed write may have been applied
+ * @param required the number of replicas that had to answer
+ * @param acknowledged the number of replicas that did
+ * @param context the context of a read that found no value
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Problem(
         String title,
         int status,
         String detail,
         @Nullable String field,
+        @Nullable String value,
         @Nullable String allowed,
         @Nullable Outcome outcome,
         @Nullable Integer required,
-        @Nullable Integer acks,
+        @Nullable Integer acknowledged,
         @Nullable List<Replica> replicas,
         @Nullable Long traceId,
         @Nullable String context) {
 
-    static final String CONTENT_TYPE = "application/problem+json";
+    public static final String CONTENT_TYPE = "application/problem+json";
 
-    /**
-     * What one replica answered.
-     *
-     * @param node its id
-     * @param ok whether it did what it was asked for
-     * @param answer the answer in words
-     */
-    record Replica(String node, boolean ok, String answer) {}
+    private static final int SHOWN_CHARS_MAX = 160;
 
-    /** Ends a request with a problem. */
-    public static final class ProblemException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final transient Problem problem;
-
-        public ProblemException(Problem problem) {
-            super(problem.detail());
-            this.problem = problem;
-        }
-
-        Problem problem() {
-            return problem;
-        }
-    }
+    /** The answer of one replica. */
+    public record Replica(String node, ReplicaAnswer.Status status, String detail) {}
 
     public static Problem of(int status, String title, String detail) {
-        return new Problem(title, status, detail, null, null, null, null, null, null, null, null);
+        return failed(status, title, detail, null);
     }
 
-    public Problem with(Outcome known) {
-        return new Problem(title, status, detail, field, allowed, known, required, acks, replicas, traceId, context);
+    public static Problem failed(int status, String title, String detail, @Nullable Outcome outcome) {
+        return new Problem(title, status, detail, null, null, null, outcome, null, null, null, null, null);
+    }
+
+    static Problem of(QuorumException e) {
+        String detail = "Only " + e.acknowledged() + " of the " + e.required() + " required replicas answered.";
+        if (e.writeId().isPresent()) {
+            detail += e.outcome() == Outcome.NOT_APPLIED
+                    ? " Nothing was written."
+                    : " The write may still have been applied.";
+        }
+        List<Replica> replicas = e.replicas().stream()
+                .map(answer -> new Replica(answer.node(), answer.status(), answer.detail()))
+                .toList();
+        return new Problem(
+                "Too few replicas answered",
+                503,
+                detail,
+                null,
+                null,
+                null,
+                e.outcome(),
+                e.required(),
+                e.acknowledged(),
+                replicas,
+                null,
+                null);
+    }
+
+    /** Returns an exception that names the field, its value and what is allowed. */
+    public static ProblemException badInput(String field, String value, String allowed) {
+        String detail = field + " = " + shown(value) + "; allowed: " + allowed;
+        return new Problem("Bad input", 400, detail, field, shown(value), allowed, null, null, null, null, null, null)
+                .exception();
+    }
+
+    /** Returns an exception for a read that found no value. Its context lets the next write replace a tombstone. */
+    public static ProblemException noKey(String key, @Nullable Long traceId, String context) {
+        String detail = "there is no key " + shown(key);
+        return new Problem("Not found", 404, detail, null, null, null, null, null, null, null, traceId, context)
+                .exception();
+    }
+
+    public static ProblemException notFound(String detail) {
+        return of(404, "Not found", detail).exception();
+    }
+
+    /** Shortens input that an error message quotes. */
+    public static String shown(String input) {
+        return input.length() <= SHOWN_CHARS_MAX ? input : input.substring(0, SHOWN_CHARS_MAX) + "…";
+    }
+
+    public Problem withTrace(@Nullable Long id) {
+        return with(replicas, id);
     }
 
     /** Renames the nodes that the problem lists. */
     public Problem withNodes(UnaryOperator<String> name) {
-        List<Replica> renamed = replicas == null
-                ? null
-                : replicas.stream()
-                        .map(replica -> new Replica(name.apply(replica.node()), replica.ok(), replica.answer()))
-                        .toList();
-        return new Problem(title, status, detail, field, allowed, outcome, required, acks, renamed, traceId, context);
+        return replicas == null
+                ? this
+                : with(
+                        replicas.stream()
+                                .map(one -> new Replica(name.apply(one.node()), one.status(), one.detail()))
+                                .toList(),
+                        traceId);
     }
 
-    public Problem withTrace(@Nullable Long id) {
-        return new Problem(title, status, detail, field, allowed, outcome, required, acks, replicas, id, context);
+    private Problem with(@Nullable List<Replica> answers, @Nullable Long trace) {
+        return new Problem(
+                title, status, detail, field, value, allowed, outcome, required, acknowledged, answers, trace, context);
     }
 
-    /** Names the input that is wrong, and what may be given there. */
-    public static ProblemException badInput(String field, Object value, String allowed) {
-        String detail = field + " = " + value + "; allowed: " + allowed;
-        return new ProblemException(
-                new Problem("Bad input", 400, detail, field, allowed, null, null, null, null, null, null));
-    }
-
-    public static ProblemException noKey(String key, @Nullable Long traceId, String context) {
-        String detail = "there is no key " + Input.shown(key);
-        return new ProblemException(
-                new Problem("Not found", 404, detail, null, null, null, null, null, null, traceId, context));
-    }
-
-    public static ProblemException notFound(String detail) {
-        return new ProblemException(of(404, "Not found", detail));
-    }
-
-    public static ProblemException notYet(String detail) {
-        return new ProblemException(of(501, "Not implemented", detail));
+    public ProblemException exception() {
+        return new ProblemException(this);
     }
 }

@@ -4,6 +4,7 @@ import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.ClusterView;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.MemberStatus;
 import io.dynamo.api.NodeInspector.Placement;
 import io.dynamo.api.RecoveryProgress;
@@ -12,6 +13,7 @@ import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterState.Belief;
 import io.dynamo.dashboard.model.ClusterState.Can;
 import io.dynamo.dashboard.model.ClusterState.Config;
@@ -136,8 +138,8 @@ public final class ClusterWatch implements AutoCloseable {
                 .getNow(Optional.empty())
                 .ifPresent(why -> {
                     Throwable cause = why.getCause() == null ? why : why.getCause();
-                    throw new Problem.ProblemException(
-                            Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage())));
+                    throw Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage()))
+                            .exception();
                 });
         boolean isDone = change.isDone() || ask(isUsed::getAsBoolean).orElse(false);
         if (isDone) {
@@ -342,7 +344,7 @@ public final class ClusterWatch implements AutoCloseable {
     private static <T> Optional<T> ask(Supplier<T> question) {
         try {
             return Optional.of(question.get());
-        } catch (IllegalStateException | Problem.ProblemException e) {
+        } catch (IllegalStateException | DynamoException | ProblemException e) {
             return Optional.empty();
         }
     }

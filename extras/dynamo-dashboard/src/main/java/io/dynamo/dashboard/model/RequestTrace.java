@@ -1,7 +1,6 @@
 package io.dynamo.dashboard.model;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.Trace;
 import io.dynamo.api.Trace.Message;
@@ -81,7 +80,6 @@ public record RequestTrace(
      * @param backMicros how long its answer was under way
      * @param hintFor the primary for which it keeps the version; absent for a primary
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Replica(
             String node,
             boolean ok,

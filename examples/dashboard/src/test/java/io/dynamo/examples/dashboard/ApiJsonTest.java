@@ -1,0 +1,29 @@
+package io.dynamo.examples.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.Context;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ApiJsonTest {
+
+    record Sample(Instant at, Duration took, Optional<Instant> some, Optional<String> none, Context context) {}
+
+    /** A value between two processes is a tree, then a line, then a tree again. */
+    @Test
+    void timesOptionalsAndContexts_surviveTheRoundTrip_exactly() {
+        Instant at = Instant.parse("2026-01-02T03:04:05.123456789Z");
+        Sample sent = new Sample(
+                at, Duration.ofDays(400).plusNanos(1), Optional.of(at), Optional.empty(), Context.ofBytes(new byte[] {
+                    1, 2, 3
+                }));
+
+        JsonNode received = ApiJson.read(ApiJson.line(ApiJson.tree(sent)), JsonNode.class);
+
+        assertThat(ApiJson.read(received, Sample.class)).isEqualTo(sent);
+    }
+}
