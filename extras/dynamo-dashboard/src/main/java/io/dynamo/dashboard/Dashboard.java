@@ -101,15 +101,12 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Makes a dashboard that only shows.
+     * Creates a read-only dashboard.
      *
-     * @param nodes gives the nodes that run now; asked again and again, as nodes may come and go
-     * @param store the name of the store to show
+     * @param nodes returns the nodes that currently run; called repeatedly, because nodes may come and go
      * @param codec the codec that the application opens the store with
      * @param reconciler the reconciler that the application opens the store with
-     * @param shown turns a value into what Jackson writes as JSON
-     * @param <V> the type of the values
-     * @return the dashboard
+     * @param shown converts a value into an object that Jackson can write
      */
     public static <V> Dashboard of(
             Supplier<List<DynamoNode>> nodes,
@@ -118,7 +115,7 @@ public final class Dashboard implements AutoCloseable {
             Reconciler<V> reconciler,
             Function<V, Object> shown) {
         Function<String, V> refuse = text -> {
-            throw new IllegalStateException("this dashboard only shows the cluster");
+            throw new IllegalStateException("this dashboard is read-only");
         };
         return of(
                 nodes,
@@ -127,11 +124,10 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Makes a dashboard that also writes values, and changes R and W. Everybody who can open the page can do so: protect its path.
+     * Creates a dashboard that also writes values and changes N, R and W. Protect its path: every visitor can do so.
      *
      * @param nodes see {@link #of}
-     * @param store the name of the store to show, of JSON texts with {@link Reconciler#siblings()}
-     * @return the dashboard
+     * @param store a store of JSON texts with {@link Reconciler#siblings()}
      */
     public static Dashboard writable(Supplier<List<DynamoNode>> nodes, String store) {
         ShownStore<String> data = ShownStore.DATA;
@@ -144,10 +140,9 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Adds page and API to a server.
+     * Adds the page and the API to a server.
      *
-     * @param routes of the server
-     * @param path where the page is, for example {@code /dashboard}; empty for the root
+     * @param path the path of the page, for example {@code /dashboard}; empty for the root
      */
     public void addTo(RoutesConfig routes, String path) {
         PAGE.addTo(routes, path, FILES);
@@ -202,7 +197,7 @@ public final class Dashboard implements AutoCloseable {
         return answered(ctx -> {
             OriginCheck.requireSameOrigin(ctx);
             if (!isAllowed) {
-                throw Problem.of(403, "Read-only", "this dashboard only shows the cluster")
+                throw Problem.of(403, "Read-only", "this dashboard is read-only")
                         .exception();
             }
             Json.send(ctx, answer.apply(ctx));
@@ -220,14 +215,14 @@ public final class Dashboard implements AutoCloseable {
         };
     }
 
-    /** Disconnects the pages, and listens to the nodes no more. They go on. */
+    /** Disconnects the pages and unsubscribes from the nodes, which keep running. */
     @Override
     public void close() {
         disconnect();
         backend.close();
     }
 
-    /** Disconnects the pages. */
+    /** Disconnects the pages and stops all background work, but leaves the backend open. */
     public void disconnect() {
         members.close();
         workload.close();

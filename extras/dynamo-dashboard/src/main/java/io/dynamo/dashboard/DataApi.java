@@ -28,29 +28,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes keys, and tells with each answer what the cluster did for it. */
+/** Reads and writes keys. Each response also reports what the replicas did. */
 final class DataApi {
 
-    /** An answer waits this long for the replicas that were not needed for it, to show what became of them. */
+    /** How long a response waits for the replicas beyond the quorum, to include their results. */
     private static final long LATE_MILLIS_MAX = 400;
 
     private static final int KEYS_MAX = 10_000;
     private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
 
     /**
-     * The answer to a write.
+     * The response to a write.
      *
-     * @param key the key
-     * @param success always true; failures are problems
-     * @param coordinator the node that coordinated the write
+     * @param success always true, because a failure is a {@link Problem}
      * @param preferenceList the key's primaries
-     * @param replicas what each replica did
-     * @param acks how many replicas acknowledged
-     * @param w how many had to
-     * @param clock the vector clock of the new version
-     * @param version its name in the history
-     * @param context give it to the next write, which then replaces this one
-     * @param traceId names the trace
+     * @param version the name of the new version in the key's history
+     * @param context the context for a write that replaces this one
      */
     record Written(
             String key,
@@ -66,18 +59,12 @@ final class DataApi {
             @Nullable Long traceId) {}
 
     /**
-     * The answer to a read.
+     * The response to a read.
      *
-     * @param key the key
-     * @param coordinator the node that coordinated the read
      * @param preferenceList the key's primaries
-     * @param responses what each replica did
-     * @param r how many had to answer
-     * @param siblings the versions that none of the others replaces; empty if there is no such key
-     * @param conflict whether there are several
-     * @param repaired the replicas that had missed a write, and have it now
-     * @param context give it to a write that replaces what was read
-     * @param traceId names the trace
+     * @param conflict whether there are several siblings
+     * @param repaired the replicas that read repair has updated
+     * @param context the context for a write that replaces the siblings
      */
     record Read(
             String key,
@@ -94,10 +81,8 @@ final class DataApi {
     /**
      * One of the versions that were read.
      *
-     * @param value the value
-     * @param clock its vector clock
      * @param timestamp when it was written, in milliseconds since 1970
-     * @param version its name in the history
+     * @param version its name in the key's history
      */
     record Sibling(
             JsonNode value,
@@ -108,9 +93,7 @@ final class DataApi {
     /**
      * One key of the store.
      *
-     * @param key the key
      * @param position its place on the ring, from 0 to 1
-     * @param partition its partition
      */
     record Key(String key, double position, int partition) {}
 
@@ -165,7 +148,7 @@ final class DataApi {
                 traceId);
     }
 
-    /** Takes its version out of the list: two siblings may have the same value. */
+    /** Removes the matching version from the list, because two siblings may have the same value. */
     private static Sibling sibling(JsonNode value, List<Version> versions) {
         Optional<Version> own = versions.stream()
                 .filter(version -> value.equals(version.value()))
@@ -194,15 +177,15 @@ final class DataApi {
         return write(key, value.toString(), Input.context(context), node);
     }
 
-    /** {@code DELETE /api/data/{key}}. Without a context it deletes what a read finds now. */
+    /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
     Object delete(io.javalin.http.Context ctx) {
         String key = Input.key(ctx);
         Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
         Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
-        return write(key, null, context.isPresent() ? Input.context(context) : present(key, entry(key, node)), node);
+        return write(key, null, context.isPresent() ? Input.context(context) : currentContext(key, entry(key, node)), node);
     }
 
-    private Context present(String key, String entry) {
+    private Context currentContext(String key, String entry) {
         watch(key);
         NodeAccess.Found found = node(entry).get(key);
         if (found.siblings().isEmpty()) {
@@ -212,7 +195,7 @@ final class DataApi {
         return found.context();
     }
 
-    /** A value that is null deletes the key. */
+    /** A null value deletes the key. */
     private Written write(String key, @Nullable String value, Context seen, Optional<String> asked) {
         String entry = entry(key, asked);
         watch(key);
@@ -244,7 +227,7 @@ final class DataApi {
         backend.watch(key);
     }
 
-    /** The node that was asked for, or the first of the key's preference list that runs. */
+    /** Returns the requested node, or the first running node of the key's preference list. */
     private String entry(String key, Optional<String> asked) {
         if (asked.isPresent()) {
             String id =
@@ -258,7 +241,7 @@ final class DataApi {
         return ring.place(key).preferenceList().stream()
                 .filter(id -> backend.node(id).isPresent())
                 .findFirst()
-                .orElseThrow(ClusterBackend::nothingRuns);
+                .orElseThrow(ClusterBackend::noNodeRunning);
     }
 
     private NodeAccess node(String id) {

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the journal to the pages that are open, as server-sent events. Each page has a queue and a thread of its own, so
- * that a slow one delays neither the others nor the cluster; one whose queue is full is disconnected and comes back.
+ * Sends the journal to the open pages as server-sent events. Each page has its own queue and thread, so that a slow
+ * page delays neither other pages nor the cluster. A page whose queue is full is disconnected, and reconnects.
  */
 final class EventStreams implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class EventStreams implements AutoCloseable {
         this.journal = journal;
     }
 
-    /** Serves one page until it leaves. */
+    /** Serves one page until it disconnects. */
     void accept(SseClient client) {
         if (closed || streams.size() >= PAGES_MAX) {
             client.close();
@@ -46,7 +46,7 @@ final class EventStreams implements AutoCloseable {
         stream.thread.start();
     }
 
-    /** Waits for the threads: one that outlived the server would try to end a request that is gone, again and again. */
+    /** Waits for the threads: a thread that outlived the server would keep trying to end its request. */
     @Override
     public void close() {
         closed = true;
@@ -103,7 +103,7 @@ final class EventStreams implements AutoCloseable {
             }
         }
 
-        /** A page that missed more than what is kept has to load the state again. */
+        /** A page that has missed more events than the journal keeps must reload its state. */
         private void begin() {
             String header = client.ctx().header("Last-Event-ID");
             String asked = header == null ? client.ctx().queryParam("after") : header;

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kills and revives nodes, cuts links, slows disks, and changes N, R and W. */
+/** Serves the routes that inject faults, and that change N, R and W. */
 final class FaultsApi {
 
     private static final int DELAY_MILLIS_MAX = 10_000;
@@ -112,7 +112,7 @@ final class FaultsApi {
         return new Links(backend.faults().links());
     }
 
-    /** One id, or a list of them. */
+    /** Parses one node id or a list of ids. */
     private List<String> nodes(JsonNode body, String field) {
         JsonNode value = body.path(field);
         List<String> asked = new ArrayList<>();

@@ -17,17 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Shows what the nodes have told of themselves. */
+/** Serves the state that was collected from the nodes' events. */
 final class InsightApi {
 
     private static final int LINES_MAX = 10_000;
     private static final int TALKS_MAX = 200;
 
     /**
-     * The cluster, and where its events go on.
+     * The cluster's state.
      *
-     * @param state the cluster
-     * @param event the number of the newest event; {@code /api/stream?after=…} goes on from there
+     * @param event the number of the newest event, from which {@code /api/stream?after=…} continues
      */
     private record Cluster(@JsonUnwrapped ClusterState state, long event) {}
 
@@ -60,7 +59,7 @@ final class InsightApi {
         String key = Input.key(ctx);
         return histories
                 .view(key)
-                .orElseThrow(() -> Problem.notFound("nothing has been seen of the key " + Problem.shown(key)));
+                .orElseThrow(() -> Problem.notFound("no version is known of the key  " + Problem.shown(key)));
     }
 
     /** {@code GET /api/gossip}. */

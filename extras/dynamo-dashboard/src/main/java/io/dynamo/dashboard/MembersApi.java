@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds and removes nodes while the cluster serves (Dynamo §4.8, §6.2). A request is answered at once with what will move; one
- * change runs at a time.
+ * Adds and removes nodes of the running cluster (Dynamo §4.8, §6.2), one at a time. A request returns at once with the
+ * plan.
  */
 final class MembersApi implements AutoCloseable {
 
@@ -37,29 +37,22 @@ final class MembersApi implements AutoCloseable {
     private static final int ACCEPTED = 202;
     private static final int CONFLICT = 409;
 
-    /** A little longer than nodes try to agree. */
+    /** Slightly longer than the nodes try to agree. */
     private static final Duration AGREEMENT_LIMIT = Duration.ofSeconds(25);
 
-    /** A change waits for members that are down until somebody revives them. */
+    /** A change waits until members that are down are revived. */
     private static final Duration NO_LIMIT = Duration.ofDays(365);
 
     /**
      * What a change moves.
      *
      * @param node the node that joins or leaves
-     * @param moves how many partitions get another owner
      * @param copies how many replicas of partitions are copied; each partition has N
      * @param owners the owner of each partition after the change
      */
     record Plan(String node, List<Moved> moves, int copies, List<String> owners) {}
 
-    /**
-     * Partitions that go from one owner to another.
-     *
-     * @param from the present owner
-     * @param to the next owner
-     * @param partitions how many
-     */
+    /** The number of partitions that move from one owner to another. */
     record Moved(String from, String to, int partitions) {}
 
     private final ClusterBackend backend;
@@ -79,7 +72,7 @@ final class MembersApi implements AutoCloseable {
         this.ring = ring;
     }
 
-    /** {@code GET /api/nodes/plan}: what would move if a node were removed, or else if one were added. */
+    /** {@code GET /api/nodes/plan}: what would move if a node were added or, with {@code ?remove=}, removed. */
     Object plan(Context ctx) {
         String leaving = ctx.queryParam("remove");
         return plan(leaving == null ? arrival() : departure(ring.existing(leaving)));
@@ -87,10 +80,10 @@ final class MembersApi implements AutoCloseable {
 
     private MemberChange arrival() {
         return MemberChange.join(
-                backend.nextId().orElseThrow(() -> conflict("the cluster has had a node for each letter")));
+                backend.nextId().orElseThrow(() -> conflict("all node ids from A to Z have been used")));
     }
 
-    /** A node that is paused cannot hand anything over either. */
+    /** A paused node is removed like a dead one, because it cannot hand over its partitions. */
     private MemberChange departure(String id) {
         int n = watch.config().n();
         if (backend.ids().size() <= n) {
@@ -104,7 +97,7 @@ final class MembersApi implements AutoCloseable {
             throw conflict("one change at a time: " + watch.change());
         }
         if (members(change.node()).phase() != Phase.STABLE) {
-            throw conflict("one change at a time: partitions still move to other owners; try again in some seconds");
+            throw conflict("one change at a time: partitions are still moving; try again in a few seconds");
         }
         List<Move> moves = ring.ofTheStore(
                 admin(change.node()).plan(change).toCompletableFuture().join());
@@ -137,7 +130,7 @@ final class MembersApi implements AutoCloseable {
         return begin(ctx, change, "joining", "has joined", () -> join(change.node()));
     }
 
-    /** {@code DELETE /api/nodes/{id}}: a node that runs hands its partitions over first. */
+    /** {@code DELETE /api/nodes/{id}}. A running node hands over its partitions first. */
     Object remove(Context ctx) {
         MemberChange change = departure(ring.existing(ctx.pathParam("id")));
         return begin(ctx, change, "leaving", "has left", () -> depart(change));
@@ -175,7 +168,7 @@ final class MembersApi implements AutoCloseable {
         watch.await(() -> members(id).phase() == Phase.STABLE && member(id).isPresent(), NO_LIMIT);
     }
 
-    /** The node that was asked may fail meanwhile, so that its answer never comes: the others know the members as well. */
+    /** Also watches the membership, because the node that was asked may fail before it answers. */
     private void depart(MemberChange change) {
         String id = change.node();
         if (change.kind() == MemberChange.Kind.REMOVE) {
@@ -185,7 +178,7 @@ final class MembersApi implements AutoCloseable {
         watch.await(() -> answer.isDone() || isDeparting(id), AGREEMENT_LIMIT);
         if (!isDeparting(id)) {
             throw new IllegalStateException(
-                    "the other nodes have not agreed so far",
+                    "the other nodes have not agreed in time",
                     answer.handle((now, why) -> why).getNow(null));
         }
         watch.await(() -> members(id).phase() == Phase.STABLE && member(id).isEmpty(), NO_LIMIT);
@@ -202,7 +195,7 @@ final class MembersApi implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns the members as another node knows them. */
+    /** Returns the membership as seen by a node other than the given one. */
     private Membership members(String id) {
         return admin(id).members();
     }
@@ -212,7 +205,7 @@ final class MembersApi implements AutoCloseable {
                 .filter(id -> !id.equals(except))
                 .flatMap(id -> backend.node(id).stream())
                 .findFirst()
-                .orElseThrow(ClusterBackend::nothingRuns)
+                .orElseThrow(ClusterBackend::noNodeRunning)
                 .admin();
     }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Compares what the replicas of a key store (Dynamo §4.7). */
+/** Compares the replicas of a key by their Merkle trees (Dynamo §4.7). */
 final class MerkleApi {
 
     private static final int EXCHANGE_SECONDS_MAX = 20;
@@ -31,22 +31,15 @@ final class MerkleApi {
     /**
      * Two replicas of a key.
      *
-     * @param a one
-     * @param b the other
      * @param equal whether they store the same versions of the key; null if one of them cannot be asked
      */
     private record Pair(String a, String b, @Nullable Boolean equal) {}
 
     /**
-     * The replicas of a key.
+     * The replicas of a key. Levels, keys and key count are the {@link TreeComparison} of the two requested replicas.
      *
-     * @param key the key
-     * @param partition its partition
-     * @param pairs all pairs of its primaries
-     * @param levels see {@link TreeComparison}, of the two that were asked for
-     * @param keys see {@link TreeComparison}
-     * @param keyCount see {@link TreeComparison}
-     * @param exchanges the last comparisons of the partition that found a difference
+     * @param pairs all pairs of the key's primaries
+     * @param exchanges the last exchanges of the partition that found a difference
      */
     private record Compared(
             String key,
@@ -121,7 +114,7 @@ final class MerkleApi {
                 : backend.node(ring.known(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
     }
 
-    /** {@code POST /api/merkle/compare}: an exchange at once. */
+    /** {@code POST /api/merkle/compare}: runs an exchange now. */
     Object exchange(Context ctx) {
         PlacedKey place = ring.place(key(ctx));
         long repaired = owner(place)
@@ -133,7 +126,7 @@ final class MerkleApi {
         return new Exchanged(place.partition(), repaired);
     }
 
-    /** {@code POST /api/merkle/fill}: more keys for the trees of a key. */
+    /** {@code POST /api/merkle/fill}: adds keys to the partition of a key. */
     Object fill(Context ctx) {
         String key = key(ctx);
         PlacedKey place = ring.place(key);
@@ -154,7 +147,7 @@ final class MerkleApi {
         return place.preferenceList().subList(0, place.n()).stream()
                 .flatMap(id -> backend.node(id).stream())
                 .findFirst()
-                .orElseThrow(ClusterBackend::nothingRuns);
+                .orElseThrow(ClusterBackend::noNodeRunning);
     }
 
     private Pair pair(String a, String b, Map<String, KeyHistory.Holding> holdings) {

@@ -24,20 +24,17 @@ final class RingApi {
      * The ring.
      *
      * @param partitions Q, the number of equal parts of the ring
-     * @param nodes all members
      * @param owners the owner of each partition
-     * @param next the owner of each partition after the present change of members
+     * @param next the owner of each partition after the current membership change
      */
     private record Ring(int partitions, List<String> nodes, List<String> owners, List<String> next) {}
 
     /**
      * A key on the ring.
      *
-     * @param key the key
      * @param hash the upper half of its hash, which is its place on the ring
-     * @param position the same, from 0 to 1
-     * @param partition its partition
-     * @param preferenceList all nodes, in the order in which they are responsible for the key
+     * @param position the same place, from 0 to 1
+     * @param preferenceList all nodes, in order of preference
      * @param replicas the first N of them, its primaries
      */
     private record Place(
@@ -60,9 +57,9 @@ final class RingApi {
         this.store = store;
     }
 
-    /** {@code GET /api/ring}. Without it no page could show the nodes, and revive them when all are down. */
+    /** {@code GET /api/ring}. Also answers while all nodes are down, so that a new page can revive them. */
     Object ring(Context ctx) {
-        ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::nothingRuns);
+        ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::noNodeRunning);
         Placement placement = layout.placement();
         List<String> owners = NodeIds.shown(placement.owners());
         List<String> next = after(owners, layout.members().moves());
@@ -77,7 +74,7 @@ final class RingApi {
         return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));
     }
 
-    /** Returns the moves of the store that is shown: its N may differ from that of the others. */
+    /** Returns the moves of the shown store, whose N may differ from that of other stores. */
     List<Move> ofTheStore(Membership plan) {
         boolean isNamed =
                 plan.quorums().stream().anyMatch(quorum -> quorum.store().equals(store));
@@ -86,7 +83,7 @@ final class RingApi {
                 .toList();
     }
 
-    /** Returns the owner of each partition after some have moved. */
+    /** Returns the owner of each partition after these moves. */
     static List<String> after(List<String> owners, List<Move> moves) {
         List<String> next = new ArrayList<>(owners);
         moves.forEach(move -> next.set(move.partition(), NodeIds.shown(move.to().get(0))));
@@ -115,14 +112,14 @@ final class RingApi {
         return watch.config();
     }
 
-    /** Returns the id in the cluster of a node of the page. */
+    /** Returns the cluster's id for a node id in any case. */
     Optional<String> known(String id) {
         return backend.ids().stream()
                 .filter(one -> one.toLowerCase(Locale.ROOT).equals(id.toLowerCase(Locale.ROOT)))
                 .findFirst();
     }
 
-    /** Does the same for a path that names the node. */
+    /** Like {@link #known}, but responds with 404 for an unknown node. */
     String existing(String id) {
         return known(id)
                 .orElseThrow(() ->

@@ -7,7 +7,7 @@ import io.dynamo.dashboard.load.Workload;
 import io.javalin.http.Context;
 import java.util.List;
 
-/** Starts and stops what goes on in the background: writes, and random faults. */
+/** Starts and stops background writes and random faults. */
 final class WorkloadApi implements AutoCloseable {
 
     private static final int RATE = 40;
@@ -41,14 +41,14 @@ final class WorkloadApi implements AutoCloseable {
         return workload.progress();
     }
 
-    /** {@code DELETE /api/workload}. What is broken stays so. */
+    /** {@code DELETE /api/workload}. Existing faults remain. */
     Object stop(Context ctx) {
         chaos.stop();
         workload.stop();
         return workload.progress();
     }
 
-    /** Breaks nothing more. */
+    /** Stops the random faults. */
     void calm() {
         chaos.stop();
     }

@@ -17,7 +17,7 @@ import io.dynamo.api.StoreQuorum;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records of the API as JSON and reads them back, for nodes in other processes. */
+/** Converts the records of the api to and from JSON, for nodes in other processes. */
 final class ApiJson {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -28,7 +28,7 @@ final class ApiJson {
             .addMixIn(ClusterChange.class, ByFields.class)
             .build();
 
-    /** The kinds of changes have no field in common. */
+    /** The kind of a change follows from its fields, as no two kinds share one. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
     @JsonSubTypes({@JsonSubTypes.Type(MemberChange.class), @JsonSubTypes.Type(StoreQuorum.class)})
     private interface ByFields {}
@@ -51,7 +51,7 @@ final class ApiJson {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(value.getClass() + " has no JSON form", e);
+            throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
         }
     }
 

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
-/** Opens pages in the browser of the person who started the program. */
+/** Opens a page in the user's browser. */
 final class Browser {
 
     private Browser() {}
 
-    /** Says so if there is no browser; the program goes on. */
+    /** Prints a warning if there is no browser. */
     static void open(String address) {
         String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
         List<String> command = system.contains("win")

@@ -11,13 +11,13 @@ import io.javalin.config.JavalinConfig;
 import java.util.List;
 import org.eclipse.jetty.server.handler.EagerContentHandler;
 
-/** Serves a dashboard of its own on this machine. */
+/** Serves the dashboard of a cluster on loopback. */
 final class DashboardServer implements AutoCloseable {
 
     private static final int GRACE_MILLIS = 2_000;
     private static final long BODY_BYTES_MAX = 2L << 20;
 
-    /** What Jetty counts for each part in which a body arrives. */
+    /** The overhead that Jetty counts for each chunk of a body. */
     private static final int BODY_FRAMING_BYTES = 16;
 
     private final ClusterBackend backend;
@@ -31,7 +31,7 @@ final class DashboardServer implements AutoCloseable {
         http.start("127.0.0.1", port);
     }
 
-    /** Starts to serve; closing the server closes the cluster as well. */
+    /** Starts the server. Closing it also closes the cluster. */
     static DashboardServer start(ClusterBackend backend, int port) {
         return new DashboardServer(backend, port);
     }
@@ -45,7 +45,8 @@ final class DashboardServer implements AutoCloseable {
         config.http.generateEtags = false;
         config.jetty.modifyServer(server -> {
             server.setStopTimeout(GRACE_MILLIS);
-            // Reads a whole body before a thread handles the request, so that half-sent ones cannot occupy all threads.
+            // Reads the whole body before a thread handles the request, so that stalled uploads cannot occupy all
+            // threads.
             server.setHandler(new EagerContentHandler(
                     new EagerContentHandler.RetainedContentLoaderFactory(BODY_BYTES_MAX, BODY_FRAMING_BYTES, true)));
         });
@@ -59,7 +60,7 @@ final class DashboardServer implements AutoCloseable {
         return http.port();
     }
 
-    /** HTTP first, so that no request meets a closed node. */
+    /** Stops the HTTP server first, so that no request reaches a closed node. */
     @Override
     public void close() {
         dashboard.disconnect();

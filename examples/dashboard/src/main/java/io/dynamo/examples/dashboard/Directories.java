@@ -8,7 +8,7 @@ final class Directories {
 
     private Directories() {}
 
-    /** Deletes a directory with all it contains. Several processes may do it at once: what is gone already is no fault. */
+    /** Deletes a directory recursively. Missing files are ignored, because several processes may do this at once. */
     static void delete(Path directory) {
         File[] files = directory.toFile().listFiles();
         for (File file : files == null ? new File[0] : files) {

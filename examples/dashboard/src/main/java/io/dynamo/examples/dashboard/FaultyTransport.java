@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Wraps a transport and treats its frames as the faults of the cluster say. */
+/** Wraps a transport, and drops, delays or holds its frames according to the cluster's faults. */
 final class FaultyTransport implements Transport {
 
     private final Transport inner;

@@ -8,8 +8,8 @@ import io.dynamo.spi.TransportProvider;
 import java.util.Optional;
 
 /**
- * Makes transports whose links can fail; chosen by {@code transport.type = faulty}. {@code transport.faulty.inner} names the
- * transport that carries the frames, and the settings beside it are those of that transport.
+ * Creates transports whose links can fail; selected by {@code transport.type = faulty}. {@code transport.faulty.inner}
+ * names the wrapped transport, whose settings go beside it.
  */
 public final class FaultyTransportProvider implements TransportProvider {
 

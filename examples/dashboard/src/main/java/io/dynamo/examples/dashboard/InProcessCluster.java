@@ -28,7 +28,7 @@ final class InProcessCluster implements ClusterBackend {
 
     private static final String DATA = "data/dashboard";
 
-    /** Short, so that a person can wait for it. */
+    /** Short enough for a user to wait for it. */
     static final String ANTI_ENTROPY_INTERVAL = "10s";
 
     private final LocalCluster cluster;
@@ -50,9 +50,7 @@ final class InProcessCluster implements ClusterBackend {
     /**
      * Opens a cluster.
      *
-     * @param nodes how many nodes it has
      * @param storage the storage engine, unless the configuration names one
-     * @param config what the nodes share
      */
     static InProcessCluster open(int nodes, String storage, DynamoConfig config) {
         ClusterFaults faults = new ClusterFaults();
@@ -122,7 +120,7 @@ final class InProcessCluster implements ClusterBackend {
         subscriptions.remove(id);
     }
 
-    /** Its messages wait. The node itself goes on, which the others cannot tell. */
+    /** Holds the node's messages. The node keeps running, but to its peers it looks paused. */
     @Override
     public synchronized void pause(String id) {
         if (node(id).isPresent()) {
@@ -156,7 +154,7 @@ final class InProcessCluster implements ClusterBackend {
     @Override
     public synchronized void end(String id) {
         ids.remove(id);
-        // Requests that came through it may end first.
+        // Closing lets the requests that entered through this node finish.
         cluster.nodes().stream().filter(node -> node.id().equals(id)).forEach(DynamoNode::close);
         kill(id);
         faults.forget(id);

@@ -154,7 +154,7 @@ public final class Main implements Runnable {
         }
     }
 
-    /** Bounded: a process that was asked to end ends. */
+    /** Waits at most ten seconds, so that the process always ends. */
     private static void close(DashboardServer server) {
         Thread closing = new Thread(server::close, "closing");
         closing.setDaemon(true);

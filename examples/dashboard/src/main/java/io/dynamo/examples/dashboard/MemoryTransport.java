@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Hands frames over within this process; each node receives on a thread of its own. */
+/** Delivers frames within this process; each node receives on its own thread. */
 final class MemoryTransport implements Transport {
 
     private static final int FIRST_PORT = 49_152;
@@ -28,7 +28,7 @@ final class MemoryTransport implements Transport {
     });
     private volatile Receiver receiver = frame -> {};
 
-    /** Listens within a network, at a port of its own if none is given. */
+    /** Creates a transport in the named network; port 0 picks an unused one. */
     MemoryTransport(String network, int port) {
         int free = FIRST_PORT + PORTS.getAndIncrement() % (65_536 - FIRST_PORT);
         this.place = new Place(network, new Address("127.0.0.1", port == 0 ? free : port));

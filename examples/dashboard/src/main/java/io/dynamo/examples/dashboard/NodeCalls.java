@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the methods of a node in another process, and takes its events. Both are lines of JSON; {@link NodeMain} is the other
- * end.
+ * Calls the methods of a node in another process and receives its events, as lines of JSON. {@link NodeMain} is the
+ * other end.
  *
  * <p>Thread: any.
  */
@@ -47,20 +47,19 @@ final class NodeCalls {
     /**
      * A call.
      *
-     * @param id of the answer
-     * @param method its name; no two methods of the interfaces that are called have the same
-     * @param arguments its arguments
+     * @param id matches the call with its answer
+     * @param method the method's name, which is unique across the called interfaces
      */
     record Call(long id, String method, List<JsonNode> arguments) {}
 
     /**
-     * What the node says.
+     * A line from the node.
      *
-     * @param id of the call that is answered; 0 for an event
+     * @param id the id of the answered call; 0 for an event
      * @param kind {@link #ANSWER}, {@link #PROBLEM}, or the kind of an event
      * @param data the answer, the {@link Problem}, or the event
      */
-    record Said(long id, String kind, JsonNode data) {
+    record Reply(long id, String kind, JsonNode data) {
         static final String ANSWER = "answer";
         static final String PROBLEM = "problem";
     }
@@ -127,39 +126,39 @@ final class NodeCalls {
                 .exception();
     }
 
-    /** Ends the calls that wait: the node answers no more. */
+    /** Fails all pending calls. */
     void fail() {
         waiting.values().forEach(answer -> answer.completeExceptionally(silent()));
     }
 
-    /** Takes answers and events until the process ends. */
+    /** Receives answers and events until the process ends. */
     void receive(BufferedReader in, Consumer<NodeEvent> events) {
         try {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                Said said = ApiJson.read(line, Said.class);
-                if (said.id() == 0) {
+                Reply reply = ApiJson.read(line, Reply.class);
+                if (reply.id() == 0) {
                     events.accept(
-                            (NodeEvent) ApiJson.read(said.data(), Objects.requireNonNull(EVENTS.get(said.kind()))));
+                            (NodeEvent) ApiJson.read(reply.data(), Objects.requireNonNull(EVENTS.get(reply.kind()))));
                 } else {
-                    answered(said);
+                    answered(reply);
                 }
             }
         } catch (IOException e) {
-            // As if it had ended.
+            // Treated like the end of the process.
         } finally {
             fail();
         }
     }
 
-    private void answered(Said said) {
-        CompletableFuture<JsonNode> answer = waiting.get(said.id());
+    private void answered(Reply reply) {
+        CompletableFuture<JsonNode> answer = waiting.get(reply.id());
         if (answer == null) {
             return;
         }
-        if (said.kind().equals(Said.PROBLEM)) {
-            answer.completeExceptionally(((Problem) ApiJson.read(said.data(), Problem.class)).exception());
+        if (reply.kind().equals(Reply.PROBLEM)) {
+            answer.completeExceptionally(((Problem) ApiJson.read(reply.data(), Problem.class)).exception());
         } else {
-            answer.complete(said.data());
+            answer.complete(reply.data());
         }
     }
 }

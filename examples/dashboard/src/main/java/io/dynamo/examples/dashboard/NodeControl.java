@@ -3,19 +3,19 @@ package io.dynamo.examples.dashboard;
 import io.dynamo.dashboard.backend.ClusterFaults;
 import java.util.concurrent.CompletionStage;
 
-/** What the dashboard sets on a node in another process, beside the requests of {@link NodeAccess}. */
+/** Configures a node in another process. Requests go through {@link NodeAccess}. */
 interface NodeControl {
 
     /** Completes with the id of the process when the node is open. */
     CompletionStage<Long> opened();
 
-    /** Asks for an event whenever the node stores something else of a key. */
+    /** Makes the node emit an event whenever its copy of a key changes. */
     void watch(String key);
 
     /** Ends {@link #watch}. */
     void unwatch(String key);
 
-    /** Tells at which port of this machine a node listens, so that links to it can have faults. */
+    /** Announces the port of another node, so that the link to it can have faults. */
     void listens(String id, int port);
 
     /** Sets the faults of all links and disks. */

@@ -12,7 +12,7 @@ import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.ShownStore;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.NodeCalls.Call;
-import io.dynamo.examples.dashboard.NodeCalls.Said;
+import io.dynamo.examples.dashboard.NodeCalls.Reply;
 import io.dynamo.spi.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,9 +32,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one node in a process of its own, for a dashboard that started it. The first line of the standard input is the node's
- * configuration, each further one a {@link Call}. Answers and events go to the standard output. When the input ends, the
- * dashboard has ended, and so does the process.
+ * Runs one node as a child process of the dashboard. The first line of standard input is the node's configuration, and
+ * each further line is a {@link Call}. Answers and events go to standard output. The process exits when the dashboard
+ * does, which ends the input.
  */
 final class NodeMain implements NodeControl {
 
@@ -59,7 +59,7 @@ final class NodeMain implements NodeControl {
         this.faults = new ClusterFaults();
         this.node = DynamoNode.open(
                 SlowStorageProvider.around(config, faults).with("transport.faulty.faults", faults.name()));
-        this.events = node.listen(event -> say(0, event.getClass().getSimpleName(), event));
+        this.events = node.listen(event -> send(0, event.getClass().getSimpleName(), event));
         offer(NodeAccess.class, new EmbeddedAccess<>(node, ShownStore.DATA));
         offer(NodeInspector.class, node.inspect());
         offer(ClusterAdmin.class, node.admin());
@@ -73,7 +73,7 @@ final class NodeMain implements NodeControl {
      */
     public static void main(String[] args) throws IOException {
         PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-        // What libraries print must not get between the lines.
+        // Keeps the output of libraries out of the protocol.
         System.setOut(System.err);
         Main.quietLibraries();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -91,7 +91,7 @@ final class NodeMain implements NodeControl {
         Runtime.getRuntime().halt(1);
     }
 
-    /** The whole cluster has ended: when the other nodes have closed as well, its directory belongs to nobody. */
+    /** Closes the node, and deletes the cluster's directory once the other nodes have had time to close too. */
     private void end(Path directory) {
         CompletableFuture.runAsync(node::close)
                 .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
@@ -107,7 +107,7 @@ final class NodeMain implements NodeControl {
         }
     }
 
-    /** Settings take effect in the order in which they come; requests run side by side. */
+    /** Applies settings in order, and runs requests concurrently. */
     private void receive(Call call) {
         Target target = targets.get(call.method());
         if (target == null) {
@@ -145,16 +145,16 @@ final class NodeMain implements NodeControl {
 
     private void answer(Call call, @Nullable Object result, @Nullable Throwable problem) {
         if (problem == null) {
-            say(call.id(), Said.ANSWER, result);
+            send(call.id(), Reply.ANSWER, result);
         } else {
-            say(call.id(), Said.PROBLEM, Failures.of(call.method(), problem));
+            send(call.id(), Reply.PROBLEM, Failures.of(call.method(), problem));
         }
     }
 
-    /** A line at a time, by any thread. */
-    private void say(long id, String kind, @Nullable Object data) {
+    /** Writes one whole line, on any thread. */
+    private void send(long id, String kind, @Nullable Object data) {
         JsonNode json = ApiJson.tree(data);
-        String line = ApiJson.line(new Said(id, kind, json));
+        String line = ApiJson.line(new Reply(id, kind, json));
         synchronized (out) {
             out.println(line);
             out.flush();

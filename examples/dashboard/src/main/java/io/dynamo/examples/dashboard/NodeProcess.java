@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as a process of the operating system, which ends with this one.
+ * Runs a node as a child process, which ends with this process.
  *
  * <p>Thread: any.
  */
@@ -25,7 +25,7 @@ final class NodeProcess {
 
     private static final long START_SECONDS_MAX = 180;
 
-    /** Pauses a process until the input of this one ends, at the latest with the dashboard. */
+    /** Pauses a process until the shell's input ends, which happens at the latest when the dashboard exits. */
     private static final String PAUSE = "kill -STOP $0 && echo stopped && read line; kill -CONT $0";
 
     private final Process process;
@@ -42,11 +42,10 @@ final class NodeProcess {
     }
 
     /**
-     * Starts a node; it is not open yet.
+     * Starts a node without waiting for it to open.
      *
-     * @param settings its configuration
      * @param directory the directory of the cluster
-     * @param events gets its events, on a thread of its own
+     * @param events receives the node's events on a dedicated thread
      */
     static NodeProcess start(String id, Map<String, String> settings, Path directory, Consumer<NodeEvent> events) {
         List<String> command = List.of(
@@ -83,7 +82,7 @@ final class NodeProcess {
         return control;
     }
 
-    /** Waits until the node is open. If it cannot be, it has said why on the standard error. */
+    /** Waits until the node is open. A node that fails to open prints the reason to standard error. */
     void awaitOpen() {
         try {
             var unused = control.opened()

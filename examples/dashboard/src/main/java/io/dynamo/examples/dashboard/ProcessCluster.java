@@ -25,21 +25,21 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A cluster whose nodes are processes of the operating system, with RocksDB and gRPC. */
+/** A cluster whose nodes are child processes, with RocksDB and gRPC. */
 final class ProcessCluster implements ClusterBackend {
 
-    /** Systems take the ports of outgoing connections from above: a killed node finds its own free again. */
+    /** Below the ephemeral ports, so that no outgoing connection takes the port of a killed node. */
     private static final int PORT_MIN = 20_000;
 
     private static final int PORT_MAX = 32_000;
 
-    /** Young processes are slow: the first request must not fail for it. */
+    /** Long enough for the first request to a cold JVM. */
     private static final String REQUEST_TIMEOUT = "3s";
 
     private final DynamoConfig config;
     private final Path directory;
     private final List<String> firstIds;
-    /** Of all nodes that there ever were. */
+    /** Includes the nodes that have left. */
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
 
     private final ClusterFaults faults = new ClusterFaults();
@@ -53,15 +53,10 @@ final class ProcessCluster implements ClusterBackend {
         this.directory = directory;
         this.firstIds = ids;
         ids.forEach(id -> ports.put(id, freePort()));
-        faults.onChange(() -> tell(node -> node.faults(faults.all())));
+        faults.onChange(() -> broadcast(node -> node.faults(faults.all())));
     }
 
-    /**
-     * Starts a cluster. Its data lies in a temporary directory.
-     *
-     * @param nodes how many nodes it has
-     * @param config what the nodes share
-     */
+    /** Starts a cluster with its data in a temporary directory. */
     static ProcessCluster open(int nodes, DynamoConfig config) {
         List<String> ids = IntStream.range(0, nodes)
                 .mapToObj(number -> NodeIds.ofNumber(number).orElseThrow())
@@ -81,7 +76,7 @@ final class ProcessCluster implements ClusterBackend {
         try {
             return Files.createTempDirectory("dynamo-dashboard-");
         } catch (IOException e) {
-            throw new UncheckedIOException("no temporary directory can be made", e);
+            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
     }
 
@@ -103,7 +98,7 @@ final class ProcessCluster implements ClusterBackend {
                 .with(timeout, config.get(timeout).orElse(REQUEST_TIMEOUT));
     }
 
-    /** The first nodes know each other; the others ask them for a place. */
+    /** The founding nodes list each other as members; later nodes join through seeds. */
     private DynamoConfig withMembers(DynamoConfig all) {
         DynamoConfig own = all;
         for (int i = 0; i < firstIds.size(); i++) {
@@ -162,18 +157,18 @@ final class ProcessCluster implements ClusterBackend {
         return Objects.requireNonNull(processes.get(id), id);
     }
 
-    /** Tells a node what was set while it was away. */
+    /** Sends a node the settings that it has missed. */
     private void bringUpToDate(NodeProcess node) {
         ports.forEach(node.control()::listens);
         node.control().faults(faults.all());
         watched.all().forEach(node.control()::watch);
     }
 
-    /** A node that goes down meanwhile is told when it is back. */
-    private void tell(Consumer<NodeControl> news) {
+    /** Sends a setting to all running nodes. A node that goes down meanwhile gets it when it returns. */
+    private void broadcast(Consumer<NodeControl> setting) {
         for (NodeProcess node : runningProcesses()) {
             try {
-                news.accept(node.control());
+                setting.accept(node.control());
             } catch (ProblemException e) {
                 if (node.isRunning()) {
                     throw e;
@@ -230,7 +225,7 @@ final class ProcessCluster implements ClusterBackend {
             node.resume();
             bringUpToDate(node);
         } else {
-            // If all are down, there is nobody to wait for.
+            // If all nodes are down, there is no peer to wait for.
             start(id, runningProcesses().isEmpty() ? config.with("cluster.ready-timeout", "1ms") : config);
             awaitOpen(id);
         }
@@ -249,7 +244,7 @@ final class ProcessCluster implements ClusterBackend {
             ports.put(id, freePort());
             start(id, config);
             awaitOpen(id);
-            tell(node -> node.listens(id, port(id)));
+            broadcast(node -> node.listens(id, port(id)));
         } finally {
             joining = "";
         }
@@ -275,7 +270,7 @@ final class ProcessCluster implements ClusterBackend {
 
     @Override
     public void watch(String key) {
-        watched.add(key, added -> tell(node -> node.watch(added)), gone -> tell(node -> node.unwatch(gone)));
+        watched.add(key, added -> broadcast(node -> node.watch(added)), gone -> broadcast(node -> node.unwatch(gone)));
     }
 
     @Override

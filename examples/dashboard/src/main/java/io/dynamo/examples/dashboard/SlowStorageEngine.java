@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a storage engine and lets its writes take longer. Reads stay fast: nodes wait for them, and would stand still. Writes
- * end in their order, except when a disk gets faster; nodes put that right.
+ * Wraps a storage engine and delays the completion of its writes. Reads stay fast, because they would block the node.
+ * Writes complete in order except when the delay shrinks, which nodes tolerate.
  */
 final class SlowStorageEngine implements StorageEngine {
 

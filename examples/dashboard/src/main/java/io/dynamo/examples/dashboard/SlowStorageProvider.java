@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Makes storage engines whose disk can be slow; chosen by {@code storage.engine = slow}. {@code storage.slow.inner} names the
- * engine that stores the data, and the settings beside it are those of that engine.
+ * Creates storage engines whose disk can be slow; selected by {@code storage.engine = slow}. {@code storage.slow.inner}
+ * names the wrapped engine, whose settings go beside it.
  */
 public final class SlowStorageProvider implements StorageProvider {
 
@@ -48,7 +48,7 @@ public final class SlowStorageProvider implements StorageProvider {
         return NAME;
     }
 
-    /** That of the engine that stores the data, once it is configured. */
+    /** Returns the default of the wrapped engine, once that is configured. */
     @Override
     public Durability defaultDurability() {
         return durability;
@@ -61,7 +61,7 @@ public final class SlowStorageProvider implements StorageProvider {
             config.refuse("faults", "the name of the faults of a cluster in this process");
         }
         ClusterFaults faults = known.orElseGet(ClusterFaults::new);
-        // Each node has a directory of its name, be it only in the configuration.
+        // Each node's path ends in its id, even with the memory engine.
         String node = String.valueOf(Path.of(config.text("path", "")).getFileName());
         StorageProvider inner = inner(config.text("inner", "memory"), config);
         Opener opener = inner.configure(config);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 
-/** Checks a page for what shuts people out who use a keyboard, a screen reader, a strong contrast or a small screen. */
+/** Checks that a page works with a keyboard, a screen reader, high contrast and a small screen. */
 final class Accessibility {
 
     private static final String AXE = axe();
@@ -22,7 +22,7 @@ final class Accessibility {
           .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`)))
         """;
 
-    /** Measures with text of no width, so that the result does not depend on the fonts of the machine. */
+    /** Measures with zero-width text, so that the result does not depend on the machine's fonts. */
     private static final String SMALL_TARGETS = """
         [...document.querySelectorAll('button, input, select')].filter(e => {
           e.style.letterSpacing = '-1em';
@@ -32,8 +32,8 @@ final class Accessibility {
         }).map(e => e.outerHTML)""";
 
     /**
-     * A window that has changed its size is drawn anew some frames later. {@code waitForFunction} cannot wait for that:
-     * it calls {@code eval} in each frame, which the page's content security policy forbids.
+     * A resized window is redrawn some frames later. {@code waitForFunction} cannot wait for that: it calls {@code
+     * eval} in each frame, which the page's content security policy forbids.
      */
     private static final String OVERHANG = """
         async () => {
@@ -69,7 +69,7 @@ final class Accessibility {
         return Objects.requireNonNull(Accessibility.class.getResourceAsStream(name), name);
     }
 
-    /** What a page shows is as good on a small screen at night. */
+    /** Checks the current page again on a phone in dark mode. */
     static void assertSuitsASmallDarkScreen(Page page) {
         page.setViewportSize(390, 844);
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
@@ -77,7 +77,7 @@ final class Accessibility {
         assertThat(seriousFaults(page)).isEmpty();
     }
 
-    /** Nothing sticks out of the window, and every control is big enough to hit. */
+    /** Checks that nothing overflows the window, and that every control is big enough to hit. */
     static void assertFits(Page page) {
         assertThat(page.evaluate(OVERHANG)).as("pixels beside the window").isEqualTo(0);
         assertThat((List<?>) page.evaluate(SMALL_TARGETS))

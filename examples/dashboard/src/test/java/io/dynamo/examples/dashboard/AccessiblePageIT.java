@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The page for people who use a keyboard, a screen reader or a small screen, click slowly, or want nothing to move. */
+/** Tests the page for users with a keyboard, a screen reader, a small screen, slow clicks or reduced motion. */
 class AccessiblePageIT extends PageFixture {
 
     @ParameterizedTest
@@ -41,9 +41,9 @@ class AccessiblePageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** The check itself, under the page's content security policy, which forbids {@code eval}. */
+    /** Tests the check itself, under the page's content security policy, which forbids {@code eval}. */
     @Test
-    void checkOfTheWidth_waitsForTheNextDrawing_andFindsAPageThatStaysTooWide() {
+    void widthCheck_waitsForTheRedraw_andDetectsOverflow() {
         try (BrowserContext context = browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             page.evaluate("""
@@ -58,9 +58,9 @@ class AccessiblePageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Between press and release the page is drawn anew. */
+    /** The page is redrawn between press and release. */
     @Test
-    void slowClick_whileTheClusterChanges_isAClick() {
+    void slowClick_whileTheClusterChanges_stillCounts() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -85,7 +85,7 @@ class AccessiblePageIT extends PageFixture {
     }
 
     @Test
-    void searchOfTheLog_whileLinesArrive_keepsTheCaret() {
+    void logSearch_whileLinesArrive_keepsTheCaret() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -175,7 +175,7 @@ class AccessiblePageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Names an element by its id or the beginning of its label. */
+    /** Tabs to the element with this id, or whose label starts with this name. */
     private static void tabTo(Page page, String name) {
         for (int i = 0; i < 80; i++) {
             page.keyboard().press("Tab");

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** Speaks to the API as any program would. */
+/** Calls the HTTP API. */
 final class ApiClient {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -23,7 +23,7 @@ final class ApiClient {
 
     private final String origin;
 
-    /** An answer with its body as JSON; missing if it is none. */
+    /** A response. Its JSON is an empty object if the body has another type. */
     record Answer(int status, JsonNode json, HttpResponse<String> response) {
         JsonNode at(String pointer) {
             return json.at(pointer);

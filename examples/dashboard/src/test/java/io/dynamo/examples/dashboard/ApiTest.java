@@ -36,7 +36,7 @@ class ApiTest {
 
     @BeforeAll
     static void start() {
-        // On a slow machine the nodes would compare their trees before a test has looked at the difference.
+        // Otherwise anti-entropy could repair a difference before a test has seen it.
         DynamoConfig config = DynamoConfig.empty().with("anti-entropy.interval", "5m");
         server = DashboardServer.start(InProcessCluster.open(5, "memory", config), 0);
         api = new ApiClient(server.port());
@@ -129,7 +129,7 @@ class ApiTest {
     }
 
     @Test
-    void deleteWithoutContext_deletesWhatIsThere() {
+    void delete_withoutContext_deletesTheCurrentVersions() {
         api.put("/api/data/unread", "1");
         assertThat(api.delete("/api/data/unread").status()).isEqualTo(200);
         assertThat(api.get("/api/data/unread").status()).isEqualTo(404);
@@ -137,7 +137,7 @@ class ApiTest {
     }
 
     @Test
-    void siblingsOfEqualValue_haveVersionsOfTheirOwn() {
+    void siblings_withEqualValues_haveDistinctVersions() {
         api.put("/api/data/twins", "1");
         api.put("/api/data/twins", "1");
         assertThat(api.get("/api/data/twins").at("/siblings").findValuesAsText("version"))
@@ -190,9 +190,9 @@ class ApiTest {
         });
     }
 
-    /** The nodes share a clock, so that the arrows of a trace lie where the messages were. */
+    /** The nodes share a clock, so a trace shows the true time of each direction. */
     @Test
-    void delayOfOneDirection_isSeenInThatArrow() {
+    void oneWayDelay_appearsInThatDirectionOfTheTrace() {
         List<String> list = api.get("/api/ring/key/parcel").texts("/preferenceList");
         String slow = list.get(1);
         api.post("/api/cluster/config", "{\"w\": 3}");
@@ -202,16 +202,16 @@ class ApiTest {
 
         Answer put = api.put("/api/data/parcel", "1");
 
-        untilWhole(
+        untilComplete(
                 put,
                 messages -> assertThat(took(message(messages, "write", "to", slow)))
                         .isGreaterThan(70_000)
                         .isGreaterThan(took(message(messages, "ack", "from", slow))));
     }
 
-    /** The trace of the node that passes a write on has only estimates of what its coordinator did. */
+    /** The forwarding node's own trace only estimates what the coordinator did. */
     @Test
-    void slowWayToTheCoordinator_isSeenInATraceOfAWriteThatWasPassedOn() {
+    void forwardedWrite_overASlowLink_showsTheDelayInItsTrace() {
         List<String> list = api.get("/api/ring/key/letter").texts("/preferenceList");
         String outsider = list.get(4);
         String owners = Json.write(list.subList(0, 3));
@@ -221,7 +221,7 @@ class ApiTest {
 
         Answer put = api.put("/api/data/letter?node=" + outsider, "1");
 
-        untilWhole(put, messages -> {
+        untilComplete(put, messages -> {
             JsonNode forward = message(messages, "forward", "from", outsider);
             assertThat(took(forward))
                     .isGreaterThan(70_000)
@@ -243,7 +243,7 @@ class ApiTest {
 
         Answer put = api.put("/api/data/ledger", "1");
 
-        untilWhole(put, messages -> {
+        untilComplete(put, messages -> {
             JsonNode write = message(messages, "write", "to", slow);
             assertThat(write.at("/lost").asBoolean()).isFalse();
             assertThat(message(messages, "ack", "from", slow).at("/at").asInt()
@@ -255,9 +255,9 @@ class ApiTest {
         assertThat(diskDelays()).containsOnly("0");
     }
 
-    /** Random faults mend all links of a node, whatever was wrong with it. */
+    /** Chaos repairs all links of a node, whatever its fault was. */
     @Test
-    void mendedLink_isToldOnce_andOnlyIfItWasBroken() {
+    void repairedLink_isLoggedOnce_andOnlyIfItWasBroken() {
         for (String cut : List.of("false", "true", "false", "false")) {
             api.post("/api/network", "{\"from\": \"D\", \"to\": \"E\", \"cut\": " + cut + "}");
         }
@@ -265,9 +265,9 @@ class ApiTest {
                 .containsOnlyOnce("The link between D and E works again");
     }
 
-    /** The replica tells the dashboard that it has the version; its coordinator never hears of it. */
+    /** The replica reports the write to the dashboard, but its acknowledgement never reaches the coordinator. */
     @Test
-    void lostAnswer_isNoAcknowledgement() {
+    void lostAnswer_doesNotCountAsAcknowledged() {
         List<String> list = api.get("/api/ring/key/receipt").texts("/preferenceList");
         String unheard = list.get(1);
         api.post(
@@ -288,8 +288,8 @@ class ApiTest {
         return api.get("/api/cluster").at("/nodes").findValuesAsText("diskDelayMillis");
     }
 
-    /** A trace is whole when all replicas have told their part. */
-    private static void untilWhole(Answer done, Consumer<JsonNode> messages) {
+    /** A trace is complete once all replicas have reported. */
+    private static void untilComplete(Answer done, Consumer<JsonNode> messages) {
         await().atMost(PATIENCE).untilAsserted(() -> messages.accept(trace(done)));
     }
 
@@ -302,7 +302,7 @@ class ApiTest {
         return api.get("/api/traces/" + done.text("/traceId")).at("/messages");
     }
 
-    /** Finds the message of a kind that a node has sent or got. */
+    /** Finds the message of a kind that a node has sent or received. */
     private static JsonNode message(JsonNode messages, String what, String end, String node) {
         return StreamSupport.stream(messages.spliterator(), false)
                 .filter(message -> message.path("what").asText().equals(what)
@@ -312,11 +312,11 @@ class ApiTest {
     }
 
     /**
-     * The fallback that kept the write fails as well: the owners find the old replica by their trees, and compare as many
-     * hashes as the page has said beforehand.
+     * The fallback with the hint fails too. Anti-entropy finds the stale replica, and compares as many hashes as the
+     * API predicted.
      */
     @Test
-    void hintOutOfReach_comparisonOfTheTreesRepairsTheOldReplica() {
+    void unreachableHint_antiEntropyRepairsTheStaleReplica() {
         String key = "{\"key\": \"order_9\"}";
         assertThat(api.post("/api/merkle/fill", key).text("/written")).isEqualTo("1100");
         assertThat(api.post("/api/merkle/fill", key).text("/written"))
@@ -369,7 +369,7 @@ class ApiTest {
         });
         assertThat(api.get("/api/workload").at("/lost").asLong()).isZero();
         assertThat(api.get("/api/latency").json().findValuesAsText("n"))
-                .as("settings of the present N and its neighbours")
+                .as("settings of the current N and its neighbours")
                 .containsOnly("2", "3", "4")
                 .hasSize(4 + 9 + 16);
     }
@@ -412,7 +412,7 @@ class ApiTest {
                 "GET | /api/nodes/plan?remove=Z | | 404 |",
                 "GET | /api/events?limit=x | | 400 | limit",
             })
-    void wrongCall_isAnsweredWithStatusAndField(String method, String path, String body, int status, String field) {
+    void badRequest_isAnsweredWithStatusAndField(String method, String path, String body, int status, String field) {
         var publisher = BodyPublishers.ofString(body == null ? "" : body);
         Answer answer = ApiClient.send(api.request(path).method(method, publisher));
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(status);
@@ -432,7 +432,7 @@ class ApiTest {
         assertThat(api.get("/api/cluster").at("/nodes/0/up").asBoolean()).isTrue();
     }
 
-    /** Another site can point a name of its own at this machine. */
+    /** Another site can point its own name at this machine. */
     @Test
     void foreignHostName_isRefused() throws IOException {
         String request = "GET /api/cluster HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n";
@@ -444,7 +444,7 @@ class ApiTest {
     }
 
     @Test
-    void everyPathOfTheDescription_answers() {
+    void everyOpenApiPath_hasARoute() {
         Answer description = api.get("/api/openapi.json");
         URI root = URI.create("/api/openapi.json").resolve(description.text("/servers/0/url"));
         api.put("/api/data/k", "1");
@@ -463,7 +463,7 @@ class ApiTest {
     }
 
     @Test
-    void cluster_showsWhatItsNodesBelieve() {
+    void cluster_showsTheViewOfEachNode() {
         Answer cluster = api.get("/api/cluster");
         assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly("A", "B", "C", "D", "E");
         assertThat(cluster.at("/config")).hasToString("{\"n\":3,\"r\":2,\"w\":2}");

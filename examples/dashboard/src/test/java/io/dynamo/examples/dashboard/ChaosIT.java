@@ -8,7 +8,7 @@ import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Writes while things break at random; docs/reliability.md says what ten minutes of it with processes have shown. */
+/** Writes during random faults. docs/reliability.md has the result of a ten-minute run with processes. */
 class ChaosIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DashboardTest {
 
     @Test
-    void nodesInOtherProcesses_areShownAsTheOwnNodeSeesThem() {
+    void nodesInOtherProcesses_areShownAsTheLocalNodeSeesThem() {
         try (OneOfThree application = new OneOfThree()) {
             ApiClient api = new ApiClient(application.port());
             Answer cluster = api.get("/api/cluster");
@@ -48,7 +48,7 @@ class DashboardTest {
         }
     }
 
-    /** A stream that outlived its server would try to end a request that is gone, again and again. */
+    /** A stream that outlived its server would keep trying to end its request. */
     @Test
     void close_endsTheStreamsOfOpenPages() throws IOException {
         String request = "GET /api/stream HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n";
@@ -63,9 +63,9 @@ class DashboardTest {
         }
     }
 
-    /** An application may close a dashboard, and go on with its nodes. */
+    /** An application may close a dashboard and keep its nodes. */
     @Test
-    void closedDashboard_isForgottenByTheNodes() {
+    void closedDashboard_isNotRetainedByTheNodes() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             WeakReference<?> closed = openAndClose(cluster);
 
@@ -79,7 +79,7 @@ class DashboardTest {
         }
     }
 
-    /** Returns what the dashboard alone has of the application. */
+    /** Returns a reference to an object that only the dashboard holds. */
     private static WeakReference<?> openAndClose(LocalCluster cluster) {
         Supplier<List<DynamoNode>> nodes = () -> List.copyOf(cluster.nodes());
         Dashboard.writable(nodes, "essays").close();

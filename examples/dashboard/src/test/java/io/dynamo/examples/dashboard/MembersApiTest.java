@@ -20,7 +20,7 @@ class MembersApiTest {
     private static final int KEYS = 50;
 
     @Test
-    void nodeJoins_anotherLeaves_andADeadOneIsRemoved_withAllKeysStillThere() {
+    void nodeJoins_anotherLeaves_andADeadOneIsRemoved_losingNoKey() {
         try (DashboardServer server =
                 DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0)) {
             growsAndShrinks(new ApiClient(server.port()));
@@ -81,7 +81,7 @@ class MembersApiTest {
         assertAllKeysAreThere(api, "F");
     }
 
-    /** The background writes went on while the members changed. */
+    /** Checks the background writes that ran during the membership changes. */
     private static void assertNoWriteIsLost(ApiClient api) {
         api.delete("/api/workload");
         await().atMost(PATIENCE).untilAsserted(() -> {
@@ -90,7 +90,7 @@ class MembersApiTest {
             assertThat(now.at("/found").asLong())
                     .as(now.json().toPrettyString())
                     .isEqualTo(now.at("/acknowledged").asLong());
-            // One may come to the leaving node at the moment in which it stops.
+            // A write may reach the leaving node just as it stops.
             assertThat(now.at("/refused").asLong())
                     .isLessThan(now.at("/acknowledged").asLong() / 100);
         });
@@ -104,7 +104,7 @@ class MembersApiTest {
         });
     }
 
-    /** A node that has left, or is no owner any more, is not shown with an old copy for ever. */
+    /** Former members and former owners must not be shown with a stale copy for ever. */
     private static void awaitHolders(ApiClient api, String... ids) {
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (int i = 0; i < KEYS; i++) {

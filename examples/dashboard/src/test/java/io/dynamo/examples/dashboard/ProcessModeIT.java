@@ -25,13 +25,13 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes as processes of the operating system. */
+/** Tests the dashboard with nodes in child processes. */
 class ProcessModeIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern ADDRESS = Pattern.compile("http://localhost:(\\d+)/");
 
-    /** At the end the dashboard itself is killed, while one of its nodes is stopped: nothing stays behind. */
+    /** Finally the dashboard is killed while one node is paused: no process or file may remain. */
     @Test
     void killedNode_missesNothing_andNoProcessOutlivesTheDashboard(@TempDir Path temporary) throws IOException {
         Process dashboard = start(4, temporary);
@@ -46,7 +46,7 @@ class ProcessModeIT {
                     .isEqualTo(2);
             assertThat(api.post("/api/cluster/config", "{\"n\": 3}").at("/n").asInt())
                     .isEqualTo(3);
-            String last = killedNode_getsWhatItMissed(api);
+            String last = killedNode_getsItsMissedWrite(api);
             slowDisk_acknowledgesLate(api);
             cutOffNode_refusesWrites_untilHealed(api, last);
             api.post("/api/nodes/" + last + "/pause", "");
@@ -73,7 +73,7 @@ class ProcessModeIT {
                 Page page = TestBrowser.open(context, port(dashboard), faults);
                 killsAndRevives(page, dashboard);
                 pausesAndCuts_untilHealed(page, dashboard);
-                playsTheStoryOfAJoin(page);
+                playsTheJoinStory(page);
                 assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
             } finally {
                 dashboard.destroyForcibly();
@@ -110,8 +110,8 @@ class ProcessModeIT {
         assertThat(dashboard.descendants().filter(ProcessModeIT::isStopped)).isEmpty();
     }
 
-    /** Somebody else who only looks on sees the partitions move too. */
-    private static void playsTheStoryOfAJoin(Page page) {
+    /** A second page that only watches also sees the partitions move. */
+    private static void playsTheJoinStory(Page page) {
         Page other = page.context().newPage();
         other.navigate(page.url());
         page.selectOption("#tour", "5");
@@ -129,7 +129,7 @@ class ProcessModeIT {
         }
     }
 
-    /** As Linux tells it. */
+    /** Reads the state from Linux's process file system. */
     private static boolean isStopped(ProcessHandle process) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"))
@@ -172,7 +172,7 @@ class ProcessModeIT {
     }
 
     /** Returns the node that is last on the key's list. */
-    private static String killedNode_getsWhatItMissed(ApiClient api) {
+    private static String killedNode_getsItsMissedWrite(ApiClient api) {
         Answer first = api.put("/api/data/cart_42", "{\"item\": \"laptop\"}");
         assertThat(first.status()).as(first.json().toPrettyString()).isEqualTo(200);
         List<String> list = api.get("/api/ring/key/cart_42").texts("/preferenceList");
@@ -216,7 +216,7 @@ class ProcessModeIT {
         api.post("/api/nodes/" + slow + "/disk", "{}");
     }
 
-    /** How many writes others keep for a node, or still have to send to it. */
+    /** Returns how many hints and missed writes the other nodes have for a node. */
     private static long waitingFor(String node, ApiClient api) {
         JsonNode nodes = api.get("/api/cluster").at("/nodes");
         return StreamSupport.stream(nodes.spliterator(), false)

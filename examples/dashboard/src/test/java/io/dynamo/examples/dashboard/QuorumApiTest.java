@@ -24,7 +24,7 @@ class QuorumApiTest {
     }
 
     @Test
-    void anotherN_givesKeysMoreOwners_orFewer() {
+    void changeOfN_addsOrRemovesReplicas() {
         api.put("/api/data/rare", "1");
 
         assertThat(api.post("/api/cluster/config", "{\"n\": 5}").json()).hasToString("{\"n\":5,\"r\":2,\"w\":2}");
@@ -40,7 +40,7 @@ class QuorumApiTest {
     }
 
     @Test
-    void anotherN_whileANodeIsDown_goesOnUntilItIsBack() {
+    void changeOfN_whileANodeIsDown_waitsForItsReturn() {
         api.post("/api/nodes/C/kill", "");
         Answer another = api.post("/api/cluster/config", "{\"r\": 1}");
         assertThat(another.status()).as("R moves nothing").isEqualTo(200);

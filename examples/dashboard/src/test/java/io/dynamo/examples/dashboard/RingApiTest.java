@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class RingApiTest {
 
-    /** A page that is opened now can still show the nodes, and revive them. */
+    /** A page that is opened now must still show the nodes, so that they can be revived. */
     @Test
-    void allNodesDown_ringIsShownAsItWas() {
+    void ring_withAllNodesDown_isTheLastKnownOne() {
         try (DashboardServer server =
                 DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0)) {
             ApiClient api = new ApiClient(server.port());

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Pictures of the page, in {@code target/screenshots}. */
+/** Saves screenshots to {@code target/screenshots}. */
 final class Screenshots {
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A slow disk is an engine like any other. */
+/** The slow engine must keep the contract of every storage engine. */
 class SlowStorageEngineTest extends StorageEngineContract {
 
     @Override

@@ -24,13 +24,10 @@ import java.util.zip.CRC32;
  * <p>Format: base64url of a version byte, the length and bytes of the node's token, the encoded cart, and a CRC-32 of
  * the cart id and everything before. The checksum detects damage and mixed-up carts. The node's token is protected by
  * the cluster's MAC. A forged cart can do no more harm than adding and removing items.
- *
- * @param context the context of the read
- * @param cart the cart that was read
  */
 record CartContext(Context context, AddWinsCart cart) {
 
-    /** The most characters accepted. */
+    /** The maximum length of the text form. */
     static final int TEXT_MAX = 2 << 20;
 
     private static final int FORMAT = 1;

@@ -30,8 +30,6 @@ final class CartInput {
     /**
      * The body of an add request.
      *
-     * @param sku the sku
-     * @param quantity the quantity to add
      * @param context the context of the client's last read, if it sent one
      */
     record Add(String sku, int quantity, Optional<CartContext> context) {}

@@ -38,13 +38,13 @@ final class CartServer implements AutoCloseable {
     private static final int GRACE_MILLIS = 2_000;
     private static final long BODY_BYTES_MAX = CartContext.TEXT_MAX + 4096L;
 
-    /** What Jetty counts for each part in which a body arrives. */
+    /** The overhead that Jetty counts for each chunk of a body. */
     private static final int BODY_FRAMING_BYTES = 16;
 
-    /** Bodies up to this size are read without a limit of their number. */
+    /** Any number of bodies up to this size may be read at once. */
     private static final int SMALL_BODY_BYTES_MAX = 64 << 10;
 
-    /** A part of the heap for each request about a cart: with the largest carts, some megabytes are needed. */
+    /** The heap reserved for each cart request; the largest carts need several megabytes. */
     private static final int HEAP_BYTES_PER_CART = 8 << 20;
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
@@ -56,10 +56,9 @@ final class CartServer implements AutoCloseable {
     private static final List<String> PROBES = List.of("/health", "/health/serving", "/metrics");
 
     /**
-     * The response of {@code /health} and {@code /health/serving}. It has only these four fields, because load balancers
-     * and scripts read it too.
+     * The response of {@code /health} and {@code /health/serving}. It has only these four fields, because load
+     * balancers and scripts read it too.
      *
-     * @param node the node's id
      * @param live whether it works; restart a node that is not live
      * @param ready whether the next node may be stopped
      * @param missing the ids of the members without a working connection
@@ -105,8 +104,8 @@ final class CartServer implements AutoCloseable {
         config.jetty.modifyServer(server -> {
             server.setStopTimeout(GRACE_MILLIS);
             server.setErrorHandler(new BadRequestHandler());
-            // Reads a whole body before a thread handles the request. So requests that are never completed cannot
-            // occupy all threads.
+            // Reads the whole body before a thread handles the request, so that stalled uploads cannot occupy all
+            // threads.
             Handler eager = new EagerContentHandler(
                     limited(request -> request.getHttpURI().getPath().startsWith("/carts/")),
                     new EagerContentHandler.RetainedContentLoaderFactory(BODY_BYTES_MAX, BODY_FRAMING_BYTES, true));
@@ -144,7 +143,7 @@ final class CartServer implements AutoCloseable {
         Failures.addTo(config.routes);
     }
 
-    /** Lets as many requests in as their carts have room in the heap. The others wait, without a thread, or are refused. */
+    /** Admits as many requests as the heap has room for. The others wait without a thread, or are refused. */
     private static QoSHandler limited(Predicate<Request> which) {
         QoSHandler limited = new QoSHandler();
         limited.setMaxRequestCount((int) Math.max(1, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CART));
@@ -189,7 +188,7 @@ final class CartServer implements AutoCloseable {
         answer(ctx, ask(ctx, carts -> carts.remove(id, sku, context)));
     }
 
-    /** Responds with 200 if a node is as asked: ready to pace a rolling restart, serving for load balancers. */
+    /** Responds with 200 if the node passes the check: ready for rolling restarts, serving for load balancers. */
     private void health(Context ctx, Predicate<Health> asked) {
         Health health = nodes.health(nodeId(ctx));
         ctx.status(asked.test(health) ? 200 : 503);

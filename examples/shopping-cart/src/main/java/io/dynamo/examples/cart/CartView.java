@@ -10,7 +10,6 @@ import java.util.SortedMap;
 /**
  * The response for a cart.
  *
- * @param cartId the cart's id
  * @param items quantities by sku, with siblings merged
  * @param siblings the concurrent versions before merging
  * @param context the context for the next write
@@ -18,11 +17,7 @@ import java.util.SortedMap;
 @JsonPropertyOrder({"cartId", "items", "siblings", "context"})
 record CartView(String cartId, SortedMap<String, Integer> items, List<Version> siblings, String context) {
 
-    /**
-     * One stored version.
-     *
-     * @param items quantities by sku
-     */
+    /** One stored version. */
     record Version(SortedMap<String, Integer> items) {}
 
     static CartView of(String id, ReadResult<AddWinsCart> result) {

@@ -34,7 +34,9 @@ final class Carts {
     /** The shortest timeout of a step, however little time the request has left. */
     private static final long STEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The store's timeout is shorter than the request's by this or by a tenth, so that its error arrives in time. */
+    /**
+     * The store's timeout ends this much, or a tenth, before the request's, so that the store's error arrives in time.
+     */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     // Each write uses a new random actor, so the generator must never repeat one.

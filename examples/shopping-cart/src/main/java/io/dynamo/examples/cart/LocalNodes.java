@@ -22,7 +22,7 @@ final class LocalNodes implements Nodes {
 
     private final LocalCluster cluster;
     private final List<String> ids;
-    private final List<Consumer<DynamoNode>> takers = new CopyOnWriteArrayList<>();
+    private final List<Consumer<DynamoNode>> consumers = new CopyOnWriteArrayList<>();
     private final Lock changes = new ReentrantLock();
 
     LocalNodes(LocalCluster cluster) {
@@ -80,9 +80,9 @@ final class LocalNodes implements Nodes {
     }
 
     @Override
-    public void whenOpen(Consumer<DynamoNode> taker) {
-        takers.add(taker);
-        cluster.nodes().forEach(taker);
+    public void whenOpen(Consumer<DynamoNode> consumer) {
+        consumers.add(consumer);
+        cluster.nodes().forEach(consumer);
     }
 
     @Override
@@ -106,7 +106,7 @@ final class LocalNodes implements Nodes {
                 return false;
             }
             DynamoNode node = cluster.restart(id);
-            takers.forEach(taker -> taker.accept(node));
+            consumers.forEach(consumer -> consumer.accept(node));
             return true;
         });
     }

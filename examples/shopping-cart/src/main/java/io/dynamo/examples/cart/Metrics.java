@@ -29,7 +29,7 @@ final class Metrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final Counter siblings = Counter.builder("cart.reads.siblings")
-            .description("answers that found more than one version of a cart")
+            .description("responses with more than one version of a cart")
             .register(registry);
 
     Metrics(Nodes nodes) {

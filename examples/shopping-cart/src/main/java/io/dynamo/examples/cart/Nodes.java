@@ -15,7 +15,7 @@ interface Nodes extends AutoCloseable {
     /** Returns the ids of the nodes. Requests that name no node use the first one. */
     List<String> ids();
 
-    /** Returns whether a node works, serves and is ready. A node that is still opening is live, and nothing else. */
+    /** Returns the health of a node. A node that is still opening is live, but neither serving nor ready. */
     Health health(String id);
 
     /**
@@ -28,11 +28,11 @@ interface Nodes extends AutoCloseable {
     /** Returns a node's view of the members; empty if it is not running. */
     Optional<ClusterView> view(String id);
 
-    /** Returns the nodes that run now, for the dashboard. */
+    /** Returns the running nodes, for the dashboard. */
     List<DynamoNode> running();
 
     /** Calls the consumer with each node once it is open, and again after each restart. */
-    void whenOpen(Consumer<DynamoNode> taker);
+    void whenOpen(Consumer<DynamoNode> consumer);
 
     /** Returns whether single nodes can be stopped and started. */
     default boolean canStop() {

@@ -25,8 +25,6 @@ record NodesView(boolean canStop, List<NodeView> nodes) {
     /**
      * The health of a node, and its view of the other members.
      *
-     * @param node the node's id
-     * @param live whether it works
      * @param serving whether it can reach a quorum
      * @param ready whether the next node may be stopped
      * @param missing the ids of the members without a working connection
@@ -66,8 +64,6 @@ record NodesView(boolean canStop, List<NodeView> nodes) {
     /**
      * Another member, as one node sees it.
      *
-     * @param node the member's id
-     * @param state whether it is reachable
      * @param why the reason for the state; absent if the member is up
      * @param hints the number of keys for which the node stores a hint for the member
      * @param missedWrites the number of keys of which the member has not acknowledged a write

@@ -90,8 +90,8 @@ final class SingleNode implements Nodes {
     }
 
     @Override
-    public void whenOpen(Consumer<DynamoNode> taker) {
-        var unused = opened.thenAccept(taker);
+    public void whenOpen(Consumer<DynamoNode> consumer) {
+        var unused = opened.thenAccept(consumer);
     }
 
     @Override

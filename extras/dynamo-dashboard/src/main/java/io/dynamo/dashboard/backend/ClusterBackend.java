@@ -8,24 +8,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A cluster as the dashboard uses it. Node ids are those of the cluster, not those of the page.
+ * Gives the dashboard access to a cluster. Node ids are those of the cluster, not those shown on the page.
  *
  * <p>Thread: any.
  */
 public interface ClusterBackend extends AutoCloseable {
 
     /**
-     * What a cluster is made of, and what may be done to it.
+     * The kind of cluster.
      *
-     * @param mode where its nodes live: {@code in-process} or {@code processes}
-     * @param storage the name of the storage engine
-     * @param hasFaults whether nodes can be killed and revived, and links cut
+     * @param mode where the nodes run: {@code in-process}, {@code processes} or {@code application}
+     * @param hasFaults whether nodes can be killed and links cut
      */
     record Description(String mode, String storage, boolean hasFaults) {}
 
     Description description();
 
-    /** Returns the ids of all members, also of those that are down, sorted. */
+    /** Returns the sorted ids of all members, including those that are down. */
     List<String> ids();
 
     /** Returns a node; empty while it is down or paused. */
@@ -38,51 +37,55 @@ public interface ClusterBackend extends AutoCloseable {
 
     /** Returns a running node, for questions that all nodes answer alike. */
     default NodeAccess anyNode() {
-        return ids().stream().flatMap(id -> node(id).stream()).findFirst().orElseThrow(ClusterBackend::nothingRuns);
+        return ids().stream().flatMap(id -> node(id).stream()).findFirst().orElseThrow(ClusterBackend::noNodeRunning);
     }
 
     /** Returns the exception for a request that finds all nodes down. */
-    static ProblemException nothingRuns() {
-        return Problem.of(503, "No node runs", "all nodes are down: revive one").exception();
+    static ProblemException noNodeRunning() {
+        return Problem.of(503, "No node is running", "all nodes are down: revive one").exception();
     }
 
-    /** Returns whether a member runs in a process that tells the dashboard nothing: it knows only what others believe of it. */
+    /**
+     * Returns whether a member runs in a process that sends no events, so that only its peers' views of it are known.
+     */
     default boolean isElsewhere(String id) {
         return false;
     }
 
-    /** Returns whether a message from one node gets to another now. */
+    /** Returns whether a message from one node currently reaches another. */
     default boolean reaches(String from, String to) {
         return node(to).isPresent() && !faults().get(from, to).isCut();
     }
 
-    /** Ends a node at once, as a crash would. A node that is down stays so. */
+    /** Stops a node at once, as a crash would. Does nothing if the node is down. */
     void kill(String id);
 
-    /** Stops a node for a while, as a long garbage collection would. A node that is down stays so. */
+    /** Pauses a node, as a long garbage collection would. Does nothing if the node is down. */
     void pause(String id);
 
     boolean isPaused(String id);
 
-    /** Starts a node that is down on what it had stored, or resumes it; returns when the others can reach it. */
+    /** Restarts a killed node with its data, or resumes a paused one. Returns when the other nodes can reach it. */
     void revive(String id);
 
-    /** Returns the id of the node that {@link #add} starts next; empty if there can be no other one. */
+    /** Returns the id of the node that {@link #add} starts next; empty if no more nodes can be added. */
     Optional<String> nextId();
 
-    /** Starts one more node, which joins the cluster. Returns when it serves; it copies its partitions meanwhile. */
+    /**
+     * Starts a node that joins the cluster. Returns once the node serves requests, while it still copies partitions.
+     */
     void add();
 
-    /** Ends and forgets a node that is no member any more. */
+    /** Stops and forgets a node that has left the cluster. */
     void end(String id);
 
-    /** Returns the faults of links and disks; they may be changed. */
+    /** Returns the mutable faults of links and disks. */
     ClusterFaults faults();
 
-    /** Passes on the events of all nodes, also of those that start later. */
+    /** Subscribes to the events of all nodes, including those that start later. */
     void listen(Consumer<NodeEvent> listener);
 
-    /** Asks all nodes to tell what they store of a key, from now on and also after they restart. The last 1,000 keys count. */
+    /** Makes all nodes emit events for a key, also after a restart. Only the last 1,000 keys are watched. */
     void watch(String key);
 
     @Override

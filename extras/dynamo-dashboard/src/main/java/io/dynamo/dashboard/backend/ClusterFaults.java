@@ -13,24 +13,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The faults of one cluster: of the links between its nodes, and of their disks. A link has two directions, each with faults
- * of its own.
+ * Holds the link and disk faults of one cluster. Each direction of a link has its own fault.
  *
  * <p>Thread: any.
  */
 public final class ClusterFaults implements AutoCloseable {
 
-    // Transports and storage engines are made from a configuration, which is text: it names the object that they share.
+    // Plug-ins are created from textual configuration, so they find the shared instance by its name.
     private static final Map<String, ClusterFaults> BY_NAME = new ConcurrentHashMap<>();
 
     private static final int HELD_MAX = 10_000;
 
     /**
-     * The faults of one direction.
+     * The fault of one direction.
      *
-     * @param isCut whether nothing gets through
-     * @param delay how much later each message arrives
-     * @param loss the share of messages that is lost
+     * @param loss the share of messages that is lost, from 0 to 1
      */
     public record Fault(boolean isCut, Duration delay, double loss) {
         public static final Fault NONE = new Fault(false, Duration.ZERO, 0);
@@ -55,7 +52,7 @@ public final class ClusterFaults implements AutoCloseable {
         BY_NAME.put(name, this);
     }
 
-    /** Returns the name that a configuration gives to find this object. */
+    /** Returns the name by which a configuration refers to this instance. */
     public String name() {
         return name;
     }
@@ -64,12 +61,12 @@ public final class ClusterFaults implements AutoCloseable {
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
-    /** Remembers where a node listens. */
+    /** Records the address of a node. */
     public void listens(String node, Address address) {
         nodes.put(address, node);
     }
 
-    /** Calls this after each change from now on. */
+    /** Sets the listener that is called after each change. */
     public void onChange(Runnable listener) {
         changed = listener;
     }
@@ -83,7 +80,7 @@ public final class ClusterFaults implements AutoCloseable {
         changed.run();
     }
 
-    /** Lets each write of a node to its disk take longer; zero ends it. */
+    /** Delays each disk write of a node; zero removes the delay. */
     public void slowDisk(String node, Duration delay) {
         if (delay.isZero()) {
             disks.remove(node);
@@ -93,12 +90,12 @@ public final class ClusterFaults implements AutoCloseable {
         changed.run();
     }
 
-    /** Returns how much longer each write of a node to its disk takes. */
+    /** Returns the delay of a node's disk writes. */
     public Duration disk(String node) {
         return disks.getOrDefault(node, Duration.ZERO);
     }
 
-    /** Takes the faults of another such object, as it has shown them. */
+    /** Replaces all faults with a snapshot of another instance. */
     public void replace(All other) {
         faults.clear();
         disks.clear();
@@ -109,7 +106,7 @@ public final class ClusterFaults implements AutoCloseable {
                         new Fault(link.cut(), Duration.ofMillis(link.delayMillis()), link.loss())));
     }
 
-    /** Lets the messages from and to a node wait until it is resumed. */
+    /** Holds back the messages from and to a node until it is resumed. */
     public void pause(String node) {
         paused.putIfAbsent(node, new ConcurrentLinkedQueue<>());
     }
@@ -121,7 +118,7 @@ public final class ClusterFaults implements AutoCloseable {
         }
     }
 
-    /** Ends the pause of a node that has died: what it had not sent or received is lost. */
+    /** Ends the pause of a node that has died, and drops its held messages. */
     public void drop(String node) {
         paused.remove(node);
     }
@@ -130,7 +127,7 @@ public final class ClusterFaults implements AutoCloseable {
         return paused.containsKey(node);
     }
 
-    /** Keeps a message if one of its ends is paused. Of too many the newest are lost, as in full buffers. */
+    /** Holds a message if its sender or receiver is paused. When the queue is full, new messages are lost. */
     public boolean holds(String from, Address to, Runnable delivery) {
         if (paused.isEmpty()) {
             return false;
@@ -142,7 +139,7 @@ public final class ClusterFaults implements AutoCloseable {
         return held != null;
     }
 
-    /** Forgets the faults of a node that has gone for good. */
+    /** Forgets the faults of a node that has left the cluster. */
     public void forget(String node) {
         drop(node);
         disks.remove(node);
@@ -157,11 +154,11 @@ public final class ClusterFaults implements AutoCloseable {
     }
 
     public Fault get(String from, Address to) {
-        // The usual case costs one look.
+        // Usually there are no faults.
         return faults.isEmpty() ? Fault.NONE : get(from, nodes.getOrDefault(to, ""));
     }
 
-    /** Returns the directions that have a fault, each as sender and receiver. */
+    /** Returns the directions that have a fault. */
     public List<Link> links() {
         List<Link> links = new ArrayList<>();
         faults.forEach((direction, fault) -> links.add(new Link(
@@ -176,19 +173,14 @@ public final class ClusterFaults implements AutoCloseable {
     /**
      * One direction with its fault, as the API shows it.
      *
-     * @param from the sender
-     * @param to the receiver
-     * @param cut whether nothing gets through
-     * @param delayMillis how much later each message arrives
      * @param loss the share of messages that is lost, from 0 to 1
      */
     public record Link(String from, String to, boolean cut, long delayMillis, double loss) {}
 
     /**
-     * All faults, for a node in another process.
+     * A snapshot of all faults, for a node in another process.
      *
-     * @param links the directions that have a fault
-     * @param disks how much longer writes take on each slow disk, by node
+     * @param disks the write delay of each slow disk, by node
      */
     public record All(List<Link> links, Map<String, Duration> disks) {}
 

@@ -14,13 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/**
- * Asks a node of this process.
- *
- * @param node the node
- * @param shown the store that is shown
- * @param <V> the type of its values
- */
+/** Accesses a node of this process. */
 public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements NodeAccess {
 
     private Store<V> store() {

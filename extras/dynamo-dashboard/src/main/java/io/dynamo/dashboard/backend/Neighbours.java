@@ -13,21 +13,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). Their names
- * differ in the number at the end: {@code order_137} is a neighbour of {@code order_9}.
- *
- * @param node the node that is asked
- * @param shown the store
- * @param <V> the type of its values
+ * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). The
+ * names differ in their final number: {@code order_137} is a neighbour of {@code order_9}.
  */
 record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
 
-    /** So few at a time that other requests hardly notice. */
+    /** Few enough not to slow down other requests. */
     private static final int WRITERS = 8;
 
     private static final String VALUE = "{\"item\":\"book\"}";
 
-    /** Writes those that are not there yet, and tells how many these were. */
+    /** Writes the neighbours that do not exist yet, and returns their number. */
     CompletionStage<Integer> write(String key, int count) {
         AsyncStore<V> store = shown.of(node).async();
         PlacedKey place = place(key);
@@ -52,7 +48,7 @@ record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
         return node.inspect().place(shown.name(), key);
     }
 
-    /** Waits for all replicas: a node that is killed next has not missed any. */
+    /** Waits for all replicas, so that a node that is killed next has missed no write. */
     private CompletionStage<Integer> add(AsyncStore<V> store, String key, int n) {
         return store.get(key)
                 .thenCompose(found -> found.siblings().isEmpty()

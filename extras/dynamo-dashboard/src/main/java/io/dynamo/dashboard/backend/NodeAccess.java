@@ -10,17 +10,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the dashboard asks of one node. Values are JSON texts.
+ * The requests of the dashboard to one node. Values are JSON texts.
  *
  * <p>Thread: any; requests block.
  */
 public interface NodeAccess {
 
     /**
-     * The answer to a read.
+     * The result of a read.
      *
      * @param siblings the concurrent values; empty if there is no such key
-     * @param context what the read has seen
      */
     record Found(List<String> siblings, Context context) {}
 
@@ -33,21 +32,19 @@ public interface NodeAccess {
 
     WriteResult delete(String key, Context seen);
 
-    /** Writes other keys into the partition of a key, except those that are there; tells how many it wrote. */
+    /** Fills the partition of a key with other keys, skipping existing ones. Returns how many were written. */
     CompletionStage<Integer> fill(String key, int count);
 
     /** Returns keys of the whole cluster, in no order. */
     List<String> keys(int max);
 
-    /** Returns where these keys lie on the ring, in the same order. */
+    /** Returns the places of keys on the ring, in the same order. */
     List<PlacedKey> places(List<String> keys);
 
-    /** Returns what the node believes of the other members. */
+    /** Returns the node's view of the other members. */
     ClusterView view();
 
-    /** Shows what the node knows and stores. */
     NodeInspector inspect();
 
-    /** Changes the members. */
     ClusterAdmin admin();
 }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Translates ids: nodes named by one letter appear in upper case, as in the paper. */
+/** Converts node ids for the page: one-letter ids appear in upper case, as in the paper. */
 public final class NodeIds {
 
     private static final int LETTERS = 26;
 
     private NodeIds() {}
 
-    /** Returns the letter of a node, from 0; empty after the last one. */
+    /** Returns the id of the node with this number, counted from 0; empty beyond z. */
     public static Optional<String> ofNumber(int number) {
         return number < LETTERS ? Optional.of(String.valueOf((char) ('a' + number))) : Optional.empty();
     }
@@ -21,7 +21,7 @@ public final class NodeIds {
         return id.length() == 1 ? id.toUpperCase(Locale.ROOT) : id;
     }
 
-    /** Returns the id that is shown like this. */
+    /** The inverse of {@link #shown(String)}. */
     static String ofCluster(String shown) {
         return shown.length() == 1 ? shown.toLowerCase(Locale.ROOT) : shown;
     }

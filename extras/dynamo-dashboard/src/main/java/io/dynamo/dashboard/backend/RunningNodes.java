@@ -14,14 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * The nodes that an application runs itself. They may come and go: the application is asked for them again and again.
- *
- * @param <V> the type of the values of the store that is shown
- */
+/** The nodes that an application runs itself. They may come and go, so each access asks the application for them. */
 public final class RunningNodes<V> implements ClusterBackend {
 
-    /** A node that was seen, and how to end listening to it. */
+    /** A running node, and the subscription to its events. */
     private record Known(DynamoNode node, EventSubscription subscription) {}
 
     private final Supplier<List<DynamoNode>> running;
@@ -39,8 +35,8 @@ public final class RunningNodes<V> implements ClusterBackend {
         this.store = store;
     }
 
-    /** Listens to nodes that are new, and forgets those that are gone. */
-    private synchronized Map<String, Known> look() {
+    /** Subscribes to new nodes, and forgets those that are gone. */
+    private synchronized Map<String, Known> refresh() {
         List<DynamoNode> now = isClosed ? List.of() : running.get();
         known.values().removeIf(one -> {
             boolean isGone = now.stream().noneMatch(node -> node == one.node());
@@ -74,16 +70,16 @@ public final class RunningNodes<V> implements ClusterBackend {
 
     @Override
     public List<String> ids() {
-        look();
+        refresh();
         return members;
     }
 
     @Override
     public Optional<NodeAccess> node(String id) {
-        return Optional.ofNullable(look().get(id)).map(one -> new EmbeddedAccess<>(one.node(), store));
+        return Optional.ofNullable(refresh().get(id)).map(one -> new EmbeddedAccess<>(one.node(), store));
     }
 
-    /** A node that the application has stopped is down. One that it never had runs in another process. */
+    /** A member that the application has never run is in another process; one that it has stopped is down. */
     @Override
     public boolean isElsewhere(String id) {
         return !own.contains(id);
@@ -132,22 +128,22 @@ public final class RunningNodes<V> implements ClusterBackend {
     @Override
     public void listen(Consumer<NodeEvent> listener) {
         listeners.add(listener);
-        look();
+        refresh();
     }
 
     @Override
     public void watch(String key) {
         watched.add(
                 key,
-                added -> look().values().forEach(one -> one.subscription().watch(store.name(), added)),
-                gone -> look().values().forEach(one -> one.subscription().unwatch(store.name(), gone)));
+                added -> refresh().values().forEach(one -> one.subscription().watch(store.name(), added)),
+                gone -> refresh().values().forEach(one -> one.subscription().unwatch(store.name(), gone)));
     }
 
-    /** The nodes stay open. Requests may still come, but must not listen to them again. */
+    /** Unsubscribes for good, also against late requests. The nodes stay open. */
     @Override
     public synchronized void close() {
         isClosed = true;
-        look();
+        refresh();
         noFaults.close();
     }
 }

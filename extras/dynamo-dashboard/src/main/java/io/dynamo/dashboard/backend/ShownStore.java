@@ -11,12 +11,9 @@ import java.util.function.Function;
 /**
  * The store that a dashboard shows.
  *
- * @param name its name
- * @param codec the application's codec; the same object that the application opens the store with
- * @param reconciler the application's reconciler; the same object too
- * @param toJson shows a value
- * @param fromJson reads a value that a person typed
- * @param <V> the type of the values
+ * @param codec the same object that the application opens the store with
+ * @param reconciler the same object that the application opens the store with
+ * @param fromJson parses a value that a user has typed
  */
 public record ShownStore<V>(
         String name,
@@ -25,7 +22,7 @@ public record ShownStore<V>(
         Function<V, String> toJson,
         Function<String, V> fromJson) {
 
-    /** The store of the dashboard's own cluster: JSON texts, siblings left to the person. */
+    /** The store of the dashboard's own cluster: JSON texts, whose siblings the user merges. */
     public static final ShownStore<String> DATA =
             new ShownStore<>("data", Codec.utf8(), Reconciler.siblings(), Function.identity(), Function.identity());
 
@@ -33,12 +30,12 @@ public record ShownStore<V>(
         return node.store(name, codec, reconciler);
     }
 
-    /** Shows an encoded value. One that the codec refuses is shown as its length. */
+    /** Converts an encoded value to JSON. A value that cannot be decoded is shown by its length. */
     public String text(byte[] value) {
         try {
             return toJson.apply(codec.decode(value));
         } catch (ValueException | IllegalArgumentException e) {
-            return Json.write(value.length + " bytes that the codec does not read");
+            return Json.write(value.length + " bytes that the codec cannot decode");
         }
     }
 }

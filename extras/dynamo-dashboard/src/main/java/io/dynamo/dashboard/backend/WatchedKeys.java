@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The keys of which the nodes tell what they store: those that people looked at last, as each takes memory on every node.
+ * The keys for which nodes emit events. Only the most recently used are kept, because each costs memory on every node.
  *
  * <p>Thread: any.
  */
@@ -17,11 +17,10 @@ public final class WatchedKeys {
     private final Set<String> keys = new LinkedHashSet<>();
 
     /**
-     * Adds a key, or notes that somebody looks at it again.
+     * Adds a key, or marks it as recently used.
      *
-     * @param key the key
-     * @param watch takes the key if it is new
-     * @param unwatch takes the key that has to go for it, if there is one
+     * @param watch called with the key if it is new
+     * @param unwatch called with the evicted key, if any
      */
     public void add(String key, Consumer<String> watch, Consumer<String> unwatch) {
         List<String> gone;

@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads and checks what callers of the API send. */
+/** Parses and checks the input of requests. */
 public final class Input {
 
     private static final int KEY_BYTES_MAX = 1024;
@@ -38,7 +38,7 @@ public final class Input {
         return read;
     }
 
-    /** Refuses fields that nobody would read: a typing error must not look like success. */
+    /** Refuses unknown fields, so that a typo does not look like success. */
     public static void onlyFields(JsonNode object, List<String> allowed) {
         for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
             String name = names.next();
@@ -54,7 +54,7 @@ public final class Input {
             return Optional.empty();
         }
         if (!value.isTextual()) {
-            throw Problem.badInput(field, value.toString(), "a text");
+            throw Problem.badInput(field, value.toString(), "a string");
         }
         return Optional.of(value.textValue());
     }
@@ -81,12 +81,12 @@ public final class Input {
         return value.booleanValue();
     }
 
-    /** Returns the context of a token; without one, that of a writer who has seen nothing. */
+    /** Parses a context token; without one, returns the empty context. */
     public static Context context(Optional<String> token) {
         try {
             return token.map(Context::fromToken).orElseGet(Context::none);
         } catch (InvalidContextException e) {
-            throw Problem.badInput("context", token.orElse(""), "the context of an earlier answer for this key");
+            throw Problem.badInput("context", token.orElse(""), "the context of an earlier response for this key");
         }
     }
 }

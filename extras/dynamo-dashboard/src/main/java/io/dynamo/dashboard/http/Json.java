@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Turns answers and events into JSON, and bodies of requests into trees. */
+/** Writes responses and events as JSON, and parses request bodies. */
 public final class Json {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
@@ -25,11 +25,11 @@ public final class Json {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an answer has no JSON form", e);
+            throw new IllegalStateException("cannot write the value as JSON", e);
         }
     }
 
-    /** Returns null if the bytes are no JSON. */
+    /** Returns null if the bytes are not JSON. */
     public static @Nullable JsonNode read(byte[] bytes) {
         try {
             JsonNode read = MAPPER.readTree(bytes);
@@ -39,7 +39,7 @@ public final class Json {
         }
     }
 
-    /** Returns the text as JSON, and as a JSON string if it is none. */
+    /** Parses a text as JSON; any other text becomes a JSON string. */
     public static JsonNode value(String text) {
         JsonNode read = read(text.getBytes(StandardCharsets.UTF_8));
         return read == null ? MAPPER.getNodeFactory().textNode(text) : read;

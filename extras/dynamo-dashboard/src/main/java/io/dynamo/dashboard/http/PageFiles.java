@@ -16,7 +16,7 @@ import java.util.Objects;
  */
 public record PageFiles(Class<?> owner, String directory) {
 
-    // The page positions what it draws by style attributes that scripts set; those are no inline styles.
+    // Scripts position the drawing through the CSSOM, which the policy does not count as inline style.
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
             + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -27,7 +27,7 @@ public record PageFiles(Class<?> owner, String directory) {
             if (ctx.path().endsWith("/")) {
                 send(ctx, "text/html; charset=utf-8", index);
             } else {
-                // The page names its files relative to its own address.
+                // The page's links are relative, so its address must end in a slash.
                 ctx.redirect(ctx.path() + "/");
             }
         });

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Remembers which writes of the background workload were acknowledged, and which of them are nowhere to be found.
+ * Tracks the acknowledged writes of the background workload, and which of them are missing.
  *
  * <p>Thread: any.
  */
 final class AcknowledgedWrites {
 
-    /** How long a write may be missing from all its replicas while nothing is broken. By then every hint is delivered. */
+    /** How long a write may be missing from all replicas of a healthy cluster. By then every hint is delivered. */
     static final long MISSING_MILLIS_MAX = 60_000;
 
     private final Map<String, Set<Long>> writes = new LinkedHashMap<>();
@@ -35,12 +35,11 @@ final class AcknowledgedWrites {
     }
 
     /**
-     * Takes what all replicas of a key together hold.
+     * Records the result of reading a key from all its replicas.
      *
-     * @param due the writes that had been acknowledged when they were asked
-     * @param found the writes that they hold, or have replaced by others that had seen them
-     * @param millis the time
-     * @return how many of them were found
+     * @param due the writes that were acknowledged before the read
+     * @param found the writes that the replicas store, or have replaced with successors
+     * @return how many of the due writes were found
      */
     synchronized int checked(Set<Long> due, Set<Long> found, long millis) {
         int count = 0;
@@ -55,7 +54,7 @@ final class AcknowledgedWrites {
         return count;
     }
 
-    /** Something is broken: what is missing may only be out of reach. What was lost before stays so. */
+    /** Restarts the clock of missing writes, because a fault may hide them. Lost writes stay lost. */
     synchronized void excuse(long millis) {
         missingSince.values().removeIf(since -> millis - since < MISSING_MILLIS_MAX);
     }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Breaks something at random every few seconds, and repairs it some seconds later. At most two nodes suffer at a time.
+ * Injects a random fault every few seconds, and repairs it later. At most two nodes are affected at a time.
  *
  * <p>Thread: any.
  */
@@ -27,7 +27,7 @@ public final class Chaos implements AutoCloseable {
     private static final long PERIOD_SECONDS = 3;
     private static final int FAULTS_MAX = 2;
 
-    /** A node that suffers, and how to help it. */
+    /** A faulty node, and its repair. */
     private record Broken(String node, Runnable repair) {}
 
     private final ClusterBackend backend;
@@ -55,25 +55,25 @@ public final class Chaos implements AutoCloseable {
         running = timer.scheduleWithFixedDelay(this::next, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Returns when nothing more will be broken. What is broken stays so. */
+    /** Stops injecting faults. Existing faults remain. */
     public synchronized void stop() {
         running.cancel(false);
         broken.clear();
     }
 
-    /** A failure must not end the timer. What could not be repaired is the next to be repaired. */
+    /** Takes one step. An exception must not cancel the timer; a failed repair is retried first. */
     void next() {
         try {
             Optional<Broken> next = breakOrChoose();
-            // Outside of the lock, as a node may need long to start.
+            // Outside the lock, because a node may take long to start.
             next.ifPresent(one -> one.repair().run());
             next.ifPresent(this::repaired);
         } catch (RuntimeException e) {
-            LOG.warn("chaos could not do what it wanted", e);
+            LOG.warn("cannot inject or repair a fault", e);
         }
     }
 
-    /** Breaks something, or returns what to repair. */
+    /** Injects a fault, or returns the fault to repair. */
     private synchronized Optional<Broken> breakOrChoose() {
         if (running.isCancelled()) {
             return Optional.empty();

@@ -18,20 +18,13 @@ public final class FaultInjector {
 
     private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(10);
 
-    /**
-     * The answer to a change of one node.
-     *
-     * @param node the node
-     * @param up whether it runs now
-     */
+    /** The state of a node after it was killed or paused. */
     record Changed(String node, boolean up) {}
 
     /**
-     * The answer to a revival.
+     * The state of a node after it was revived.
      *
-     * @param node the node
-     * @param up whether it runs now
-     * @param hintsDelivered how many writes the others have handed over to it
+     * @param hintsDelivered how many writes the other nodes have handed over to it
      */
     record Revived(String node, boolean up, long hintsDelivered) {}
 
@@ -52,7 +45,7 @@ public final class FaultInjector {
         if (backend.node(id).isPresent() || backend.isPaused(id)) {
             backend.kill(id);
             log.add(Kind.NODE, shown + " was killed", List.of(shown));
-            watch.tell();
+            watch.publish();
         }
         return new Changed(shown, false);
     }
@@ -62,7 +55,7 @@ public final class FaultInjector {
         if (backend.node(id).isPresent()) {
             backend.pause(id);
             log.add(Kind.NODE, shown + " is paused", List.of(shown));
-            watch.tell();
+            watch.publish();
         }
         return new Changed(shown, false);
     }
@@ -75,7 +68,7 @@ public final class FaultInjector {
         long waiting = watch.waitingFor(id);
         backend.revive(id);
         log.add(Kind.NODE, shown + " is back", List.of(shown));
-        watch.tell();
+        watch.publish();
         watch.awaitDelivery(id, DELIVERY_LIMIT);
         return new Revived(shown, true, Math.max(0, waiting - watch.waitingFor(id)));
     }
@@ -89,10 +82,10 @@ public final class FaultInjector {
         String how =
                 delay.isZero() ? " is as fast as before" : " needs " + delay.toMillis() + " ms more for each write";
         log.add(Kind.NODE, "The disk of " + shown + how, List.of(shown));
-        watch.tell();
+        watch.publish();
     }
 
-    /** Sets the faults of all links between two groups of nodes. It is no news if they had the same before. */
+    /** Sets the fault of all links between two groups of nodes. Logs only a real change. */
     public void links(List<String> from, List<String> to, Fault fault, boolean oneWay) {
         List<ClusterFaults.Link> before = backend.faults().links();
         for (String a : from) {
@@ -105,7 +98,7 @@ public final class FaultInjector {
         }
         if (!backend.faults().links().equals(before)) {
             log.add(Kind.NODE, words(from, to, fault, oneWay), NodeIds.shown(from));
-            watch.tell();
+            watch.publish();
         }
     }
 
@@ -132,7 +125,7 @@ public final class FaultInjector {
         int links = backend.faults().links().size();
         backend.ids().forEach(id -> slowDisk(id, Duration.ZERO));
         backend.faults().clear();
-        // Those that are paused first: the others wait for them when they start.
+        // Paused nodes first, because a starting node waits for them.
         List<String> down = backend.ids().stream()
                 .filter(id -> backend.node(id).isEmpty())
                 .sorted(Comparator.comparing(id -> !backend.isPaused(id)))
@@ -141,7 +134,7 @@ public final class FaultInjector {
         if (links > 0) {
             log.add(Kind.NODE, "Every link works again", List.of());
         }
-        watch.tell();
+        watch.publish();
         backend.ids().forEach(id -> watch.awaitDelivery(id, DELIVERY_LIMIT));
         return new Healed(revived, links);
     }

@@ -6,22 +6,17 @@ import io.dynamo.dashboard.model.Latency;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures what one setting of R and W gives and costs.
+ * Measures staleness and latency for one setting of N, R and W.
  *
  * <p>Thread: any.
  */
 final class MeasuredSetting {
 
     /**
-     * What was measured.
+     * The measurements.
      *
-     * @param n how many replicas a key has
-     * @param r how many replicas must answer a read
-     * @param w how many replicas must acknowledge a write
-     * @param reads how many reads followed a write at once
-     * @param stale how many of them have missed it
-     * @param readMicros how long reads took
-     * @param writeMicros how long writes took
+     * @param reads how many reads directly followed a write
+     * @param stale how many of those reads missed the write
      */
     record Result(int n, int r, int w, long reads, long stale, Latency readMicros, Latency writeMicros) {}
 

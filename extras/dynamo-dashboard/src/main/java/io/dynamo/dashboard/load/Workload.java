@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Writes and reads in the background, and checks that no acknowledged write gets lost. Each value lists the writes that its
- * writer had seen: a write is found if it is in the list of a version that is there, be it its own or that of a successor.
+ * Writes and reads in the background, and checks that no acknowledged write is lost. Each value lists the writes that
+ * its writer had seen. A write counts as found if a stored version lists it.
  *
  * <p>Thread: any.
  */
@@ -38,18 +38,15 @@ public final class Workload implements AutoCloseable {
     private static final int KEYS_MAX = 1_000;
     private static final int KEYS_PER_CHECK = 10;
     private static final long CHECK_MILLIS = 100;
-    private static final long TELL_MILLIS = 500;
+    private static final long PUBLISH_MILLIS = 500;
 
     /**
-     * What became of the workload.
+     * The progress of the workload.
      *
-     * @param running whether it writes
-     * @param chaos whether something is broken at random
-     * @param acknowledged how many writes were acknowledged
-     * @param refused how many were not; some of these may have been stored all the same
-     * @param lost how many acknowledged writes are nowhere to be found
-     * @param found how many were found when all replicas were last asked for all of them; 0 while something is broken
-     * @param measured the present setting as the workload has found it
+     * @param refused how many writes were not acknowledged; some may still have been stored
+     * @param lost how many acknowledged writes no replica has
+     * @param found how many writes the last complete check found; 0 while there is a fault
+     * @param measured the measurements for the current N, R and W
      */
     record Progress(
             boolean running,
@@ -82,7 +79,7 @@ public final class Workload implements AutoCloseable {
     private Iterator<String> round = Collections.emptyIterator();
     private long foundInRound;
     private long forgotten;
-    private Optional<Progress> told = Optional.empty();
+    private Optional<Progress> published = Optional.empty();
 
     public Workload(ClusterBackend backend, ClusterWatch watch, Journal journal, BooleanSupplier isChaotic) {
         this.backend = backend;
@@ -95,12 +92,12 @@ public final class Workload implements AutoCloseable {
         var unused = threads.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Writes from now on, at most so often. */
+    /** Starts writing at no more than this rate. */
     public synchronized void start(int writesPerSecond) {
         if (!isWatched) {
             isWatched = true;
             every(CHECK_MILLIS, this::check);
-            every(TELL_MILLIS, this::tell);
+            every(PUBLISH_MILLIS, this::publish);
         }
         stop();
         long micros = TimeUnit.SECONDS.toMicros(CLIENTS) / writesPerSecond;
@@ -126,10 +123,10 @@ public final class Workload implements AutoCloseable {
                 measured.result());
     }
 
-    private synchronized void tell() {
+    private synchronized void publish() {
         Optional<Progress> progress = Optional.of(progress());
-        if (!progress.equals(told)) {
-            told = progress;
+        if (!progress.equals(published)) {
+            published = progress;
             journal.append("workload", progress.get());
         }
     }
@@ -137,7 +134,7 @@ public final class Workload implements AutoCloseable {
     private NodeAccess anyNode() {
         List<NodeAccess> running = backend.running();
         if (running.isEmpty()) {
-            throw ClusterBackend.nothingRuns();
+            throw ClusterBackend.noNodeRunning();
         }
         return running.get(ThreadLocalRandom.current().nextInt(running.size()));
     }
@@ -156,7 +153,7 @@ public final class Workload implements AutoCloseable {
         return writes;
     }
 
-    /** Writes a key with what it has seen, and reads it back at once; others write the same key at the same time. */
+    /** Writes a key with its last context, and reads it back at once. Other clients write the same key concurrently. */
     private final class Client implements Runnable {
         private final int group;
         private String key = "";
@@ -166,7 +163,7 @@ public final class Workload implements AutoCloseable {
             this.group = group;
         }
 
-        /** A failure must not end the timer. */
+        /** An exception must not cancel the timer. */
         @Override
         public void run() {
             long write = last.incrementAndGet();
@@ -184,7 +181,7 @@ public final class Workload implements AutoCloseable {
             try {
                 read(write);
             } catch (RuntimeException e) {
-                // The next write knows what this client has seen before.
+                // The next write uses the context of the last successful read.
             }
         }
 
@@ -207,7 +204,7 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** Asks all replicas of the next keys what they hold, while nothing is broken. */
+    /** Reads the next keys from all their replicas, unless there is a fault. */
     private void check() {
         try {
             for (int i = 0; i < KEYS_PER_CHECK; i++) {
@@ -225,7 +222,7 @@ public final class Workload implements AutoCloseable {
                 check(round.next());
             }
         } catch (RuntimeException e) {
-            // Something has just broken.
+            // A fault has just occurred.
             startRound();
         }
     }

@@ -5,17 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The cluster as a whole.
+ * The state of the whole cluster.
  *
  * @param nodes all members, sorted by id
- * @param members the change of the members that is under way
- * @param config N, R and W
+ * @param members the current membership change
  * @param partitions Q, the number of equal parts of the ring
- * @param mode where the nodes live
- * @param storage the storage engine
- * @param can what the page may offer
- * @param hints the writes that wait for a primary, one by one; the newest 100
- * @param links the links with faults, each direction for itself
+ * @param hints the newest 100 writes that wait for a primary
+ * @param links the directions of links that have a fault
  */
 public record ClusterState(
         List<Node> nodes,
@@ -29,49 +25,33 @@ public record ClusterState(
         List<ClusterFaults.Link> links) {
 
     /**
-     * A change of the members.
+     * A membership change.
      *
-     * @param number grows with each step of a change; then partitions may have other owners
+     * @param number grows with each step of a change, after which partitions may have new owners
      * @param phase stable, copying or switching
-     * @param change who joins or leaves, in words; empty if nobody does
+     * @param change describes the change under way; empty if there is none
      * @param next the id of the node that can be added next; empty if none can
-     * @param news the last change in words, whether it is under way or has ended
-     * @param told the nodes that know the last step of it, and who told them
+     * @param news describes the last change, under way or finished
+     * @param told the nodes that know the last step of that change
      */
-    record Members(long number, String phase, String change, String next, String news, List<GossipNews.Told> told) {}
+    record Members(long number, String phase, String change, String next, String news, List<GossipNews.Informed> told) {}
 
-    /**
-     * N, R and W (Dynamo §4.5).
-     *
-     * @param n how many replicas each key has
-     * @param r how many replicas must answer a read
-     * @param w how many replicas must acknowledge a write
-     */
+    /** N, R and W (Dynamo §4.5). */
     public record Config(int n, int r, int w) {}
 
-    /**
-     * What the dashboard may change.
-     *
-     * @param write whether it may write and change settings
-     * @param fail whether it may kill and revive nodes
-     * @param cut whether it may cut links
-     * @param join whether it may add and remove nodes
-     */
+    /** What the dashboard may do: write values and settings, kill nodes, cut links, and add or remove nodes. */
     public record Can(boolean write, boolean fail, boolean cut, boolean join) {}
 
     /**
      * One node.
      *
-     * @param id its id
-     * @param up whether it runs and is not paused; if it runs elsewhere, whether it answers a node of this process
-     * @param elsewhere whether it runs in another process, so that nothing is known of what it stores and believes
-     * @param paused whether it is paused
-     * @param diskDelayMillis how much longer than usual each of its writes to disk takes
+     * @param up whether it runs and is not paused; for a node elsewhere, whether it answers a node of this process
+     * @param elsewhere whether it runs in another process, so that its data and its view are unknown
      * @param partitions how many partitions it owns
-     * @param beliefs its view of the other members, by their ids; empty if it cannot be asked
-     * @param hints how many keys it keeps for each primary that it cannot reach
-     * @param missedWrites how many of its own writes each other primary has not acknowledged
-     * @param recovering how many partitions it still has to recover after a loss of data
+     * @param beliefs its view of the other members, by id; empty if it cannot be asked
+     * @param hints how many keys it stores for each unreachable primary
+     * @param missedWrites how many of its writes each other primary has not acknowledged
+     * @param recovering how many partitions it still has to recover after losing data
      */
     public record Node(
             String id,
@@ -86,11 +66,11 @@ public record ClusterState(
             int recovering) {}
 
     /**
-     * What one node believes of another.
+     * One node's view of another.
      *
      * @param state up, suspected, probing or unreachable
-     * @param since since when, in milliseconds since 1970
-     * @param why what speaks against it; empty if nothing does
+     * @param since when the state began, in milliseconds since 1970
+     * @param why the reason for the state; empty if the node is up
      */
     public record Belief(String state, long since, String why) {}
 }

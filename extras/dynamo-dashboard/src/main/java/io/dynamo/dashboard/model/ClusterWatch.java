@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the views of all nodes twice a second, and tells the pages when one has changed.
+ * Polls the views of all nodes twice a second, and publishes the cluster's state when it has changed.
  *
  * <p>Thread: any.
  */
@@ -51,7 +51,7 @@ public final class ClusterWatch implements AutoCloseable {
     private static final long CHECK_MILLIS = 50;
     private static final long SOON_MILLIS = 20;
 
-    /** A little longer than nodes try to agree. */
+    /** Slightly longer than the nodes try to agree. */
     private static final Duration CONFIGURED_LIMIT = Duration.ofSeconds(25);
 
     private final ClusterBackend backend;
@@ -60,7 +60,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final GossipNews gossip;
     private final Can can;
     private final Clock clock = Clock.systemUTC();
-    // Nodes may still tell something after the end: it is ignored.
+    // Discards tasks after close, because nodes may still emit events.
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
             1,
             task -> {
@@ -69,7 +69,7 @@ public final class ClusterWatch implements AutoCloseable {
                 return thread;
             },
             new ThreadPoolExecutor.DiscardPolicy());
-    // What each node believes of the others: an age that grows is no change.
+    // Remembers when each belief began, so that its growing age does not count as a change.
     private final Map<String, Belief> beliefs = new TreeMap<>();
     private final String store;
     private volatile Optional<Layout> last = Optional.empty();
@@ -78,16 +78,11 @@ public final class ClusterWatch implements AutoCloseable {
     private volatile String change = "";
     private volatile String news = "";
     private volatile long newsUntil;
-    private String told = "";
+    private String published = "";
     private final AtomicBoolean isSoon = new AtomicBoolean();
-    private volatile long toldMillis;
+    private volatile long publishedMillis;
 
-    /**
-     * What all nodes agree on.
-     *
-     * @param placement the owners of the partitions
-     * @param members the members, and N, R and W
-     */
+    /** The placement and membership that all nodes agree on. */
     public record Layout(Placement placement, Membership members) {}
 
     public ClusterWatch(ClusterBackend backend, Journal journal, EventReceiver.Parts parts, String store, Can can) {
@@ -97,21 +92,21 @@ public final class ClusterWatch implements AutoCloseable {
         this.gossip = parts.gossip();
         this.store = store;
         this.can = can;
-        hints.whenChanged(this::tellSoon);
-        var unused = timer.scheduleWithFixedDelay(this::look, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        hints.whenChanged(this::publishSoon);
+        var unused = timer.scheduleWithFixedDelay(this::poll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Calls this each time when partitions have got other owners, from now on. */
+    /** Sets the listener that is called after partitions have moved to new owners. */
     public void whenMoved(Runnable listener) {
         moved = listener;
     }
 
-    /** Returns N, R and W that requests use; the last known ones while no node runs. */
+    /** Returns the current N, R and W, or the last known ones while no node runs. */
     public Config config() {
         return last.or(this::layout).map(layout -> shown(layout.members())).orElse(new Config(0, 0, 0));
     }
 
-    /** Returns what the nodes agree on now, or did when the last one went down; empty if none ever ran. */
+    /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
     public Optional<Layout> layout() {
         backend.running().stream()
                 .flatMap(node -> ask(() -> new Layout(
@@ -123,9 +118,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * Changes N, R and W of the store that is shown.
+     * Changes N, R and W of the shown store.
      *
-     * @return whether all running nodes use them now. If not, the change goes on: it waits for nodes that are down
+     * @return whether all running nodes use them now; if not, the change waits for nodes that are down
      */
     public boolean configure(Config next) {
         StoreQuorum wanted = new StoreQuorum(store, next.n(), next.r(), next.w());
@@ -148,13 +143,13 @@ public final class ClusterWatch implements AutoCloseable {
         return isDone;
     }
 
-    /** Returns whether partitions move, which takes until all nodes are back. */
+    /** Returns whether moving partitions wait for a node that is down. */
     private boolean isWaiting(ClusterAdmin admin) {
         return admin.members().phase() != Phase.STABLE
                 && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty() && !backend.isElsewhere(id));
     }
 
-    /** Returns the change of members that is under way, in words; empty if there is none. */
+    /** Describes the membership change under way; empty if there is none. */
     public String change() {
         return change;
     }
@@ -163,7 +158,7 @@ public final class ClusterWatch implements AutoCloseable {
         change = words;
         news = words;
         newsUntil = Long.MAX_VALUE;
-        tell();
+        publish();
     }
 
     public void end(String words) {
@@ -171,35 +166,35 @@ public final class ClusterWatch implements AutoCloseable {
         ended(words);
     }
 
-    /** Later steps are changes by others, for which the dashboard has no words. */
+    /** Sets the news until the next step, which belongs to a change that the dashboard did not start. */
     private void ended(String words) {
         news = words;
         newsUntil = state().members().number();
-        tell();
+        publish();
     }
 
-    /** A failure must not end the timer. */
-    private void look() {
+    /** An exception must not cancel the timer. */
+    private void poll() {
         try {
-            tell();
+            publish();
         } catch (RuntimeException e) {
             LOG.warn("the state of the cluster cannot be read", e);
         }
     }
 
-    /** Does not wait for the next look, unless there was news a moment ago: under load there always is. */
-    private void tellSoon() {
-        if (clock.millis() - toldMillis > PERIOD_MILLIS && isSoon.compareAndSet(false, true)) {
-            Runnable look = () -> {
+    /** Publishes before the next poll, unless the state was published a moment ago, as it always is under load. */
+    private void publishSoon() {
+        if (clock.millis() - publishedMillis > PERIOD_MILLIS && isSoon.compareAndSet(false, true)) {
+            Runnable poll = () -> {
                 isSoon.set(false);
-                look();
+                poll();
             };
-            var unused = timer.schedule(look, SOON_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(poll, SOON_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Tells the pages at once, if there is news. */
-    public synchronized void tell() {
+    /** Publishes the state at once if it has changed. */
+    public synchronized void publish() {
         ClusterState state = state();
         last.map(Layout::members)
                 .filter(now -> now.phase() == Phase.STABLE && now.number() != settled)
@@ -209,9 +204,9 @@ public final class ClusterWatch implements AutoCloseable {
                 }))
                 .ifPresent(number -> settled = number);
         String json = Json.write(state);
-        if (!json.equals(told)) {
-            told = json;
-            toldMillis = clock.millis();
+        if (!json.equals(published)) {
+            published = json;
+            publishedMillis = clock.millis();
             journal.append("cluster", state);
         }
     }
@@ -252,7 +247,7 @@ public final class ClusterWatch implements AutoCloseable {
         return new Config(n, Math.min(quorum.r(), n), Math.min(quorum.w(), n));
     }
 
-    /** Returns how many writes the running nodes keep for another, or still have to send to it. */
+    /** Returns how many hints and missed writes the running nodes have for a member. */
     public long waitingFor(String target) {
         return waitingFor(target, backend.ids());
     }
@@ -263,7 +258,7 @@ public final class ClusterWatch implements AutoCloseable {
                 .sum();
     }
 
-    /** Returns what those of some nodes that run say of a member. */
+    /** Returns the views of a member from those of the given nodes that run. */
     private Stream<MemberStatus> viewsOf(String member, List<String> nodes) {
         return nodes.stream()
                 .flatMap(id -> backend.node(id).stream())
@@ -272,7 +267,7 @@ public final class ClusterWatch implements AutoCloseable {
                 .filter(status -> status.id().equals(member));
     }
 
-    /** Waits until nothing waits for a node any more where it can be reached from, or the time is over. */
+    /** Waits until the nodes that can reach a member have delivered all its writes, or until the time limit. */
     public void awaitDelivery(String target, Duration limit) {
         List<String> holders = backend.ids().stream()
                 .filter(id -> !backend.faults().get(id, target).isCut())

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the last exchange of each partition and pair of owners that found a difference (anti-entropy, Dynamo §4.7).
+ * Keeps the last exchange that found a difference, by partition and pair of replicas (anti-entropy, Dynamo §4.7).
  *
  * <p>Thread: any.
  */
@@ -18,13 +18,9 @@ public final class Comparisons {
     /**
      * One exchange.
      *
-     * @param a the node that began it
-     * @param b the other owner
-     * @param partition the partition
+     * @param a the replica that started it
      * @param at when it ended, in milliseconds since 1970
-     * @param hashesCompared how many hashes were sent
      * @param path the tree nodes that differed, from the root down
-     * @param keysDiffering how many keys one of the two had to bring up to date
      */
     public record Result(
             String a, String b, int partition, long at, long hashesCompared, List<String> path, long keysDiffering) {}
@@ -59,7 +55,7 @@ public final class Comparisons {
         return List.copyOf(kept.values());
     }
 
-    /** Returns how many exchanges found none. */
+    /** Returns how many exchanges found no difference. */
     public synchronized long equal() {
         return equal;
     }

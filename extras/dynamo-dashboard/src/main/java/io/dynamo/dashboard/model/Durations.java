@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Keeps the last 2,000 measurements of one kind, in microseconds. Thread: used by one at a time. */
+/** Keeps the last 2,000 measurements, in microseconds. Thread: one at a time. */
 public final class Durations {
 
     private static final int KEPT = 2_000;
@@ -27,7 +27,7 @@ public final class Durations {
         return Latency.ofSorted(sorted());
     }
 
-    /** Returns at most 200 of them, evenly spread, shortest first. */
+    /** Returns at most 200 evenly spaced measurements, shortest first. */
     List<Long> sample() {
         long[] sorted = sorted();
         int shown = Math.min(sorted.length, SAMPLE);

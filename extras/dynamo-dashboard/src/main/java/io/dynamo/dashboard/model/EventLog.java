@@ -6,12 +6,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps the last 10,000 sentences about the cluster, for people. */
+/** Keeps the last 10,000 lines of the page's log. */
 public final class EventLog {
 
     private static final int KEPT_MAX = 10_000;
 
-    /** Kinds of sentences, for the filter of the page. */
+    /** The kinds of lines, for the page's filter. */
     public enum Kind {
         /** Reads and writes of applications. */
         REQUEST,
@@ -24,13 +24,11 @@ public final class EventLog {
     }
 
     /**
-     * One sentence.
+     * One line.
      *
-     * @param id grows by one
+     * @param id grows by one with each line
      * @param at milliseconds since 1970
-     * @param kind for the filter
-     * @param text the sentence
-     * @param nodes the nodes it is about
+     * @param nodes the nodes that the line is about
      */
     public record Line(long id, long at, Kind kind, String text, List<String> nodes) {}
 
@@ -55,7 +53,7 @@ public final class EventLog {
     /**
      * Returns the newest lines, newest first.
      *
-     * @param after the id of the last line that is known already
+     * @param after the id of the last line that the caller has
      */
     public synchronized List<Line> lines(long after, int max) {
         Stream<Line> newer = kept.stream().takeWhile(line -> line.id() > after);

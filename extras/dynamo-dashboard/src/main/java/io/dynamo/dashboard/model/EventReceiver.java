@@ -10,13 +10,13 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Takes the events of all nodes and brings each to the part of the dashboard that shows it.
+ * Dispatches the events of all nodes to the parts of the model.
  *
- * <p>Thread: any; each node tells its events one after the other.
+ * <p>Thread: any; each node emits its events in order.
  */
 public final class EventReceiver implements Consumer<NodeEvent> {
 
-    /** Background work always begins with this share of its full rate, and speeds up from there: only less is news. */
+    /** Background work starts at this share of its full rate and then speeds up, so only a lower share is logged. */
     private static final double USUAL_SHARE = 1.0 / 32;
 
     private final String store;
@@ -52,19 +52,10 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         this.roundTrips = parts.roundTrips();
     }
 
-    /**
-     * The tables that the events fill.
-     *
-     * @param traces of requests
-     * @param hints that wait
-     * @param comparisons of replicas
-     * @param gossip rounds of it
-     * @param roundTrips of messages to replicas
-     */
+    /** The tables that the events fill. */
     public record Parts(
             Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip, RoundTrips roundTrips) {}
 
-    /** Java 17 has no pattern switch. */
     @Override
     public void accept(NodeEvent event) {
         if (event instanceof NodeEvent.RequestDone done) {
@@ -80,9 +71,9 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.ReplicasCompared compared) {
             replicasCompared(compared);
         } else if (event instanceof NodeEvent.GossipRound round) {
-            gossip.told(round);
+            gossip.add(round);
         } else if (event instanceof NodeEvent.ClusterChanged changed) {
-            gossip.told(changed);
+            gossip.add(changed);
         } else if (event instanceof NodeEvent.MemberChanged changed) {
             views.add(changed);
         } else {
@@ -125,7 +116,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         }
     }
 
-    /** What the page plays when a fallback hands a write over. */
+    /** A hint delivery, which the page animates. */
     private record Delivered(String from, String to, String key, long at) {}
 
     private void hintDelivered(NodeEvent.HintDelivered delivered) {
@@ -185,7 +176,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.EventsLost lost) {
             log.add(
                     Kind.NODE,
-                    node + " was busier than the dashboard: " + lost.count() + " events are missing here",
+                    node + " emitted events faster than the dashboard could read them: " + lost.count() + " are missing",
                     List.of(node));
         }
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collects which node told which other what it knows of the members (gossip, Dynamo §4.8), and passes it on once a second. It
- * also knows how the last step of a change of the cluster went round.
+ * Collects the gossip between nodes (Dynamo §4.8), and publishes it once a second. Also tracks how the last step of a
+ * cluster change has spread.
  *
  * <p>Thread: any.
  */
@@ -23,37 +23,35 @@ public final class GossipNews {
     private static final long ROUND_MILLIS = 1_000;
 
     /**
-     * One conversation.
+     * One gossip exchange.
      *
-     * @param from the node that began it
-     * @param to the other
-     * @param at when, in milliseconds since 1970
-     * @param changed whether the two knew different things
+     * @param from the node that started it
+     * @param at milliseconds since 1970
+     * @param changed whether the two nodes had different states
      */
     public record Talk(String from, String to, long at, boolean changed) {}
 
     private record Round(List<Talk> talks) {}
 
     /**
-     * A node that knows the last step of a change of the cluster.
+     * A node that knows the last step of a cluster change.
      *
-     * @param node the node
-     * @param by the node that told it; empty if this one leads the change, has joined with it, or has not told
+     * @param by the node that it learned the step from; empty if it leads the change, or has emitted no event for it
      * @param at since when, in milliseconds since 1970
      */
-    record Told(String node, String by, long at) {}
+    record Informed(String node, String by, long at) {}
 
     private final Journal journal;
     private final Deque<Talk> kept = new ArrayDeque<>();
     private final List<Talk> round = new ArrayList<>();
-    private final Map<String, Told> informed = new TreeMap<>();
+    private final Map<String, Informed> informed = new TreeMap<>();
     private long step;
 
     public GossipNews(Journal journal) {
         this.journal = journal;
     }
 
-    void told(NodeEvent.GossipRound event) {
+    void add(NodeEvent.GossipRound event) {
         add(new Talk(
                 NodeIds.shown(event.node()),
                 NodeIds.shown(event.to()),
@@ -61,26 +59,26 @@ public final class GossipNews {
                 event.changed()));
     }
 
-    synchronized void told(NodeEvent.ClusterChanged event) {
-        Told told = new Told(
+    synchronized void add(NodeEvent.ClusterChanged event) {
+        Informed learner = new Informed(
                 NodeIds.shown(event.node()),
                 NodeIds.shown(event.toldBy()),
                 event.at().toEpochMilli());
         if (isLast(event.number())) {
-            informed.put(told.node(), told);
-            if (!told.by().isEmpty()) {
-                informed.putIfAbsent(told.by(), new Told(told.by(), "", told.at()));
+            informed.put(learner.node(), learner);
+            if (!learner.by().isEmpty()) {
+                informed.putIfAbsent(learner.by(), new Informed(learner.by(), "", learner.at()));
             }
         }
-        if (!told.by().isEmpty()) {
-            add(new Talk(told.by(), told.node(), told.at(), true));
+        if (!learner.by().isEmpty()) {
+            add(new Talk(learner.by(), learner.node(), learner.at(), true));
         }
     }
 
-    /** Notes that a node knows a step which it has not told of: it had joined before anybody listened to it. */
+    /** Records that a node knows a step without an event for it: the node joined before the dashboard subscribed. */
     synchronized void knows(String node, long number, long at) {
         if (isLast(number)) {
-            informed.putIfAbsent(node, new Told(node, "", at));
+            informed.putIfAbsent(node, new Informed(node, "", at));
         }
     }
 
@@ -92,13 +90,13 @@ public final class GossipNews {
         return number == step;
     }
 
-    /** Returns whether there was a change, and a node may not know its last step. */
+    /** Returns whether a node is not yet known to have the last step of a change. */
     synchronized boolean isUninformed(String node) {
         return step > 0 && !informed.containsKey(node);
     }
 
     /** Returns the nodes that know the last step. */
-    synchronized List<Told> informed() {
+    synchronized List<Informed> informed() {
         return List.copyOf(informed.values());
     }
 
@@ -114,7 +112,7 @@ public final class GossipNews {
         round.add(talk);
     }
 
-    /** In a large cluster hundreds of nodes talk each second; those with news come first. */
+    /** Limits a round, news first: a large cluster has hundreds of exchanges each second. */
     private List<Talk> worthShowing() {
         return round.stream()
                 .sorted(Comparator.comparing(Talk::changed).reversed())
@@ -122,7 +120,7 @@ public final class GossipNews {
                 .toList();
     }
 
-    /** Returns the last conversations, newest first. */
+    /** Returns the last exchanges, newest first. */
     public synchronized List<Talk> last(int max) {
         return kept.stream().limit(max).toList();
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lists the writes that fallbacks keep for primaries (hinted handoff, Dynamo §4.6).
+ * Lists the hints that fallbacks store for primaries (hinted handoff, Dynamo §4.6).
  *
  * <p>Thread: any.
  */
@@ -18,11 +18,10 @@ public final class HintTable {
     private static final int KEPT_MAX = 100;
 
     /**
-     * One write that waits.
+     * One hint.
      *
-     * @param holder the node that keeps it
+     * @param holder the fallback that stores it
      * @param target the primary that it is for
-     * @param key the key
      * @param since when it was stored, in milliseconds since 1970
      */
     record Hint(String holder, String target, String key, long since) {}
@@ -33,16 +32,16 @@ public final class HintTable {
     private final Set<Place> passing = new LinkedHashSet<>();
     private Runnable listener = () -> {};
 
-    /** Calls a listener after each change; it must not block. */
+    /** Sets the listener that is called after each change; it must not block. */
     synchronized void whenChanged(Runnable listener) {
         this.listener = listener;
     }
 
     /**
-     * Takes a hint.
+     * Records a hint.
      *
-     * @param isPassing whether the primary can be reached: a hint names each one that had not answered yet, and is delivered
-     *     within a moment to those that are well. That is not worth showing
+     * @param isPassing whether the primary is reachable. A hint names every primary that had not answered yet; a hint
+     *     for a reachable one is delivered within a moment, and is not shown
      */
     synchronized void stored(NodeEvent.HintStored event, boolean isPassing) {
         Place place = new Place(NodeIds.shown(event.node()), NodeIds.shown(event.target()), event.key());
@@ -62,7 +61,7 @@ public final class HintTable {
         listener.run();
     }
 
-    /** Returns false if it is not worth showing. */
+    /** Removes a delivered hint. Returns whether the delivery should be shown. */
     synchronized boolean delivered(NodeEvent.HintDelivered event) {
         String target = NodeIds.shown(event.target());
         Place place = new Place(NodeIds.shown(event.node()), target, event.key());
@@ -74,14 +73,14 @@ public final class HintTable {
         return true;
     }
 
-    /** Forgets the hints between two nodes from before an instant, as the holder has said after it that there are none. */
+    /** Removes the hints that were stored before a time at which their holder reported none for the target. */
     synchronized void none(String holder, String target, long millis) {
         hints.values()
                 .removeIf(
                         hint -> hint.holder().equals(holder) && hint.target().equals(target) && hint.since() < millis);
     }
 
-    /** Returns the last 100, oldest first. */
+    /** Returns the last 100 hints, oldest first. */
     synchronized List<Hint> all() {
         return List.copyOf(hints.values());
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Numbers the events of the cluster and keeps the last ones, so that a page that lost its connection can go on where it was.
+ * Numbers the events for the pages and keeps the last ones, so that a page can resume after losing its connection.
  *
  * <p>Thread: any.
  */
@@ -19,10 +19,9 @@ public final class Journal {
     private static final long CHARS_MAX = 10_000_000;
 
     /**
-     * One event as pages get it.
+     * One event as the pages receive it.
      *
-     * @param number grows by one with each event
-     * @param json the event with its number and type
+     * @param json the event, including its number and type
      */
     public record Entry(long number, String json) {}
 
@@ -34,20 +33,16 @@ public final class Journal {
     private long chars;
 
     /**
-     * Makes an empty journal.
+     * Creates an empty journal.
      *
-     * @param last the number before that of the first event; higher than those of an earlier server, whose pages then load anew
+     * @param last the number before the first event; higher than the numbers of an earlier server, so that its pages
+     *     reload
      */
     public Journal(long last) {
         this.last = last;
     }
 
-    /**
-     * Appends an event and passes it on.
-     *
-     * @param type what the page tells events apart by
-     * @param data a record with a JSON form
-     */
+    /** Appends an event and passes it to the listeners. */
     public synchronized void append(String type, Object data) {
         last++;
         Entry entry = new Entry(last, Json.write(new Numbered(last, type, data)));
@@ -65,10 +60,10 @@ public final class Journal {
     }
 
     /**
-     * Adds a listener, which gets every event after the given number: those that are kept at once, the others as they come.
+     * Adds a listener for all events after the given number: first the kept ones, then the new ones.
      *
      * @param listener must not block
-     * @return false if events after that number are kept no more; the listener then gets the new ones alone
+     * @return false if some of these events are no longer kept; the listener then gets only new events
      */
     public synchronized boolean listen(long after, Consumer<Entry> listener) {
         List<Entry> missed = new ArrayList<>();

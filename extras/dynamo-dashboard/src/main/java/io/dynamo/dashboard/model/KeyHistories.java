@@ -17,19 +17,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the histories of the keys that people look at.
+ * Keeps the histories of the watched keys.
  *
  * <p>Thread: any.
  */
 public final class KeyHistories {
 
     /**
-     * What is known of a key.
+     * The history of a key.
      *
-     * @param key the key
-     * @param versions its versions, oldest first; of an event only those that changed
+     * @param versions its versions, oldest first; in an event, only the changed ones
      * @param heads the dots of the versions that were not replaced
-     * @param holdings what each node stores of it
+     * @param holdings the versions that each node stores
      */
     public record View(
             String key, List<Version> versions, List<String> heads, Map<String, KeyHistory.Holding> holdings) {}
@@ -47,7 +46,7 @@ public final class KeyHistories {
         return keys.computeIfAbsent(key, ignored -> new KeyHistory(text));
     }
 
-    /** Takes what a node stores of a key, and tells the pages. */
+    /** Records what a node stores for a key, and publishes the change. */
     synchronized void stored(String node, LocalRecord record) {
         KeyHistory history = of(record.key());
         List<Version> changed = history.stored(node, record);
@@ -55,13 +54,13 @@ public final class KeyHistories {
     }
 
     /**
-     * Forgets what the former owners of keys store: those that are down, or have left the cluster, tell nothing.
+     * Forgets the copies of former owners, because nodes that are down or have left emit no events.
      *
-     * @param places tells where keys lie now
+     * @param places returns the current placement of keys
      */
     public void ownersChanged(Function<List<String>, List<PlacedKey>> places) {
         List<String> all = all();
-        // Not under the lock: the answer of a node in another process comes after its events, which need it.
+        // Outside the lock: a node in another process answers only after its events, and those need the lock.
         Iterator<PlacedKey> place = places.apply(all).iterator();
         all.forEach(key -> ownersChanged(key, place.next()));
     }
@@ -77,7 +76,10 @@ public final class KeyHistories {
         }
     }
 
-    /** Takes a write of the dashboard; the version is complete once a node has told of it. Cancel it to wait no more. */
+    /**
+     * Records a write of the dashboard. The future completes when a node reports the version; cancel it to stop
+     * waiting.
+     */
     public synchronized CompletableFuture<Version> written(
             String key, String coordinator, @Nullable String value, Context given, Context got) {
         KeyHistory history = of(key);
@@ -104,7 +106,7 @@ public final class KeyHistories {
         return found;
     }
 
-    /** Returns what is known of a key; empty if it is nothing. */
+    /** Returns the history of a key; empty if no version is known. */
     public synchronized Optional<View> view(String key) {
         return Optional.ofNullable(keys.get(key))
                 .filter(history -> !history.versions().isEmpty())
@@ -115,7 +117,7 @@ public final class KeyHistories {
         return keys.containsKey(key);
     }
 
-    /** Takes a key in, so that its events are passed on from now on. The same keys stay as in {@link WatchedKeys}. */
+    /** Starts to record the events of a key. Evicts the same keys as {@link WatchedKeys}. */
     public synchronized void watch(String key) {
         KeyHistory known = keys.remove(key);
         keys.put(key, known == null ? new KeyHistory(text) : known);

@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the versions of one key from the records of all nodes: nodes forget replaced versions, people want to see them.
+ * Collects the versions of one key from the records of all nodes, and keeps the replaced versions that nodes discard.
  *
- * <p>Thread: used by one at a time.
+ * <p>Thread: one at a time.
  */
 public final class KeyHistory {
 
@@ -29,11 +29,11 @@ public final class KeyHistory {
     private static final int CONTEXTS_MAX = 400;
 
     /**
-     * What one node stores of the key.
+     * One node's copy of the key.
      *
      * @param versions the dots of the versions
      * @param old whether the node has missed a write
-     * @param hintFor the primaries for which it keeps the versions; empty if it is one itself
+     * @param hintFor the primaries for which the node stores the versions; empty if it is a primary
      */
     public record Holding(List<String> versions, boolean old, List<String> hintFor) {}
 
@@ -58,9 +58,9 @@ public final class KeyHistory {
     }
 
     /**
-     * Takes what a node stores now.
+     * Records a node's current copy.
      *
-     * @return the versions that are new or known better than before
+     * @return the versions that are new, or have new details
      */
     List<Version> stored(String node, LocalRecord record) {
         LocalRecord before = records.put(node, record);
@@ -107,7 +107,7 @@ public final class KeyHistory {
                 .orElse(found);
     }
 
-    /** The versions that a node stored before and stores no more. */
+    /** Returns the versions of the old record that the new one lacks. */
     private static List<String> replaced(@Nullable LocalRecord before, LocalRecord now) {
         List<String> kept = dots(now);
         return before == null
@@ -116,13 +116,12 @@ public final class KeyHistory {
     }
 
     /**
-     * Takes a write that was made through the dashboard, of which it is known what its writer had seen.
+     * Records a write through the dashboard, whose context reveals the parents of its version.
      *
-     * @param coordinator the node that wrote it
      * @param value null for a tombstone
-     * @param given the context that the writer gave
-     * @param got the context that it was answered with
-     * @return the version; done once a node has told of it
+     * @param given the context of the request
+     * @param got the context of the response
+     * @return completes when a node reports the version
      */
     CompletableFuture<Version> written(String coordinator, @Nullable String value, String given, String got) {
         Write write = new Write(
@@ -160,7 +159,7 @@ public final class KeyHistory {
         return known;
     }
 
-    /** Remembers which versions the writer knows that gives this context. */
+    /** Remembers the versions that a context covers. */
     void remember(String context, List<String> seen) {
         seenBy.put(context, seen);
         if (seenBy.size() > CONTEXTS_MAX) {
@@ -189,7 +188,7 @@ public final class KeyHistory {
         return entry(new ClockEntry(coordinator, dot.substring(0, colon), Long.parseLong(dot.substring(colon + 1))));
     }
 
-    /** A node counts anew after a restart; the second count is told apart from the first. */
+    /** A node's counter starts again after a restart, so each incarnation gets a number. */
     private Version.Entry entry(ClockEntry entry) {
         String node = NodeIds.shown(entry.node());
         List<String> known = actors.computeIfAbsent(node, ignored -> new ArrayList<>());
@@ -202,7 +201,7 @@ public final class KeyHistory {
 
     // --- what nodes store
 
-    /** Returns the versions that no node knows to be replaced. */
+    /** Returns the versions that no node has replaced. */
     List<String> heads() {
         return records.values().stream()
                 .flatMap(record -> dots(record).stream())
@@ -223,14 +222,14 @@ public final class KeyHistory {
                                 && Long.parseLong(dot.substring(entry.actor().length() + 1)) <= entry.counter());
     }
 
-    /** Forgets what nodes store that are primaries no more. Returns whether there was any. */
+    /** Forgets the copies of nodes that are no longer primaries. Returns whether there were any. */
     boolean ownersChanged(List<String> primaries) {
         return records.entrySet()
                 .removeIf(stored -> !primaries.contains(stored.getKey())
                         && stored.getValue().hintFor().isEmpty());
     }
 
-    /** Returns what each node stores, by its id on the page. */
+    /** Returns each node's copy, by the node's id on the page. */
     Map<String, Holding> holdings() {
         List<String> heads = heads();
         Map<String, Holding> holdings = new TreeMap<>();
@@ -247,7 +246,7 @@ public final class KeyHistory {
         return holdings;
     }
 
-    /** A hint names each primary that had not answered yet. Those that have the versions do not wait for it. */
+    /** Returns whether a node has the versions already. A hint names every primary that had not answered yet. */
     private boolean knows(String node, List<String> dots) {
         LocalRecord record = records.get(node);
         return record != null && dots.stream().allMatch(dot -> dots(record).contains(dot) || hasReplaced(record, dot));

@@ -1,11 +1,6 @@
 package io.dynamo.dashboard.model;
 
-/**
- * How long requests take, in microseconds.
- *
- * @param median half of them take less
- * @param p99 one in a hundred takes more
- */
+/** The median and the 99th percentile of request latency, in microseconds. */
 public record Latency(long median, long p99) {
 
     static Latency ofSorted(long[] micros) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The messages of a request at their true times. A trace only knows when its coordinator sent a message and got the answer; the
- * replicas tell when they had it. All nodes that the dashboard hears run on this machine, so that they share a clock.
+ * Places the messages of a request at their true times. A trace has only the coordinator's send and receive times; the
+ * replicas' events add the rest. All observed nodes run on this machine, so they share a clock.
  */
 final class PlacedMessages {
 
@@ -23,7 +23,7 @@ final class PlacedMessages {
         this.messages = new ArrayList<>(messages);
     }
 
-    /** Returns the messages in the order in which they were sent, also answers that the coordinator has not got in time. */
+    /** Returns the messages in sending order, including answers that did not reach the coordinator in time. */
     static List<Message> of(RequestDone done, List<RequestServed> served) {
         PlacedMessages placed = new PlacedMessages(done.trace().messages());
         Instant begun = begun(done);
@@ -36,11 +36,11 @@ final class PlacedMessages {
     }
 
     /**
-     * Returns the messages of a write that was passed on, with those of its coordinator in the place of the estimates.
+     * Returns the messages of a forwarded write, with the coordinator's messages in place of the estimates.
      *
-     * @param asked what the node has told that passed it on
-     * @param coordinated what the coordinator has told
-     * @param others the messages of the coordinator at their true times
+     * @param asked the event of the node that forwarded the write
+     * @param coordinated the event of the coordinator
+     * @param others the coordinator's messages at their true times
      */
     static List<Message> of(RequestDone asked, RequestDone coordinated, List<Message> others) {
         PlacedMessages placed = new PlacedMessages(asked.trace().messages().stream()
@@ -63,7 +63,7 @@ final class PlacedMessages {
     }
 
     private void place(String replica, Duration arrived, Duration answered) {
-        // A message may have been sent again: the last one before it arrived is the one that did.
+        // A message may have been resent: take the last one before the arrival.
         Optional<Message> question = messages.stream()
                 .filter(message ->
                         message.to().equals(replica) && (isQuestion(message) || message.what() == What.FORWARD))
@@ -82,7 +82,7 @@ final class PlacedMessages {
         messages.set(messages.indexOf(sent), timed(sent, sent.at(), there, false));
         answer.ifPresentOrElse(
                 message -> messages.set(messages.indexOf(message), timed(message, back, end, false)),
-                // The coordinator has not got it in time, or not at all.
+                // The answer was late or lost.
                 () -> messages.add(new Message(
                         back,
                         Duration.ZERO,
@@ -102,7 +102,7 @@ final class PlacedMessages {
         return message.what() == What.ANSWER || message.what() == What.ACK;
     }
 
-    /** Two clocks of one machine may differ by a microsecond. */
+    /** Clamps a time, because two clocks of one machine may differ by a microsecond. */
     private static Duration between(Duration first, Duration time, Duration last) {
         return time.compareTo(first) < 0 ? first : time.compareTo(last) > 0 ? last : time;
     }

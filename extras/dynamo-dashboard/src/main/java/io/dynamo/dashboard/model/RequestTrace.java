@@ -13,21 +13,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, message by message; times are microseconds since it began.
+ * One request, message by message. Times are microseconds since its start, unless noted.
  *
- * @param id names it in the API
  * @param operation {@code get}, {@code put} or {@code delete}
- * @param key the key
- * @param entry the node that was asked
- * @param ok whether it succeeded
- * @param problem why it failed; empty if it did not
- * @param coordinator the node that coordinated it
- * @param preferenceList all nodes, in the order in which they are responsible for the key
- * @param n how many of them are the key's primaries
- * @param required how many answers it needed, R or W
- * @param messages in the order in which they were sent
- * @param quorumAt when enough nodes had answered; 0 if they never did
- * @param doneAt when the last late answer had come or was given up
+ * @param entry the node that received the request
+ * @param problem why it failed; empty on success
+ * @param preferenceList all nodes, of which the first {@code n} are the key's primaries
+ * @param required R or W
+ * @param messages in sending order
+ * @param quorumAt when the quorum was reached; 0 if never
+ * @param doneAt when the last late answer arrived or was given up
  * @param at when it ended, in milliseconds since 1970
  */
 public record RequestTrace(
@@ -49,13 +44,10 @@ public record RequestTrace(
     /**
      * One message.
      *
-     * @param at when it was sent
-     * @param took how long it was under way; 0 if it was lost
-     * @param from the sender
-     * @param to the receiver
-     * @param what its purpose, in lower case
-     * @param hintFor the primaries for which the receiver keeps the version
-     * @param lost whether it had not arrived, as far as is known, when nobody waited for it any more
+     * @param took its time in flight; 0 if it was lost
+     * @param what its kind, in lower case
+     * @param hintFor the primaries for which the receiver stores the version
+     * @param lost whether it had not arrived when the coordinator stopped waiting
      */
     record Step(long at, long took, String from, String to, String what, List<String> hintFor, boolean lost) {
         static Step of(Message message, List<String> hintFor) {
@@ -71,14 +63,13 @@ public record RequestTrace(
     }
 
     /**
-     * What became of the request at one replica.
+     * The result of the request at one replica.
      *
-     * @param node the replica
-     * @param ok whether it has answered in time that it did what it was asked for
-     * @param micros when its answer came, or when the request to it was sent if none came
-     * @param doneMicros how long after the request to it was sent it had done that
-     * @param backMicros how long its answer was under way
-     * @param hintFor the primary for which it keeps the version; absent for a primary
+     * @param ok whether it reported success in time
+     * @param micros when its answer arrived or, without an answer, when the request was sent
+     * @param doneMicros the time from sending the request until the replica had finished
+     * @param backMicros the answer's time in flight
+     * @param hintFor the primary for which it stores the version; absent for a primary
      */
     public record Replica(
             String node,
@@ -107,7 +98,7 @@ public record RequestTrace(
                 done.at().toEpochMilli());
     }
 
-    /** A hint names every primary that had not answered yet; those that did so a moment later do not need it. */
+    /** A hint names every primary that had not answered yet. Omits the primaries that answered a moment later. */
     private static List<Step> steps(List<Message> messages) {
         List<String> acknowledged = messages.stream()
                 .filter(message -> message.what() == What.ACK
@@ -129,7 +120,7 @@ public record RequestTrace(
         return time.toNanos() / 1_000;
     }
 
-    /** Returns the replicas that were asked, in the order in which they were. */
+    /** Returns the replicas in the order in which they were asked. */
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
         for (Step sent : messages) {
@@ -168,7 +159,7 @@ public record RequestTrace(
         return what.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the replicas that were brought up to date after a read. */
+    /** Returns the replicas that read repair has updated. */
     public List<String> repaired() {
         return messages.stream()
                 .filter(message -> message.what().equals(name(What.REPAIR)))

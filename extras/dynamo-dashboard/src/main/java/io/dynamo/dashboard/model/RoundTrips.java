@@ -8,14 +8,14 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Remembers how long messages to other replicas and their answers took, so that the page can say what N, R and W cost. Of keys
- * that nobody watches only the whole round trip is known; their traces put the replica in the middle of it.
+ * Samples the latency of messages to replicas and back, to forecast the cost of N, R and W. For unwatched keys only the
+ * round trip is known, and half of it counts for each direction.
  *
  * <p>Thread: any.
  */
 public final class RoundTrips {
 
-    /** Fewer say nothing. */
+    /** Fewer samples give no useful forecast. */
     private static final int TRIPS_MIN = 20;
 
     private static final int PLAYS = 5_000;
@@ -35,7 +35,7 @@ public final class RoundTrips {
         }
     }
 
-    /** Returns what to expect of each R and W with this N, one less and one more; empty if too little was measured. */
+    /** Returns a forecast for each R and W with N - 1, N and N + 1 replicas; empty if there are too few samples. */
     public List<Forecast> forecast(int n) {
         Legs legs = legs();
         if (Math.min(legs.read().size(), legs.write().size()) < TRIPS_MIN) {

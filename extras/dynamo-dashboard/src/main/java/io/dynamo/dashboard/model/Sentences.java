@@ -3,7 +3,7 @@ package io.dynamo.dashboard.model;
 import java.util.List;
 import java.util.Locale;
 
-/** Puts events into words, for the log. */
+/** Describes events for the page's log. */
 public final class Sentences {
 
     private Sentences() {}

@@ -8,34 +8,25 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Predicts for each R and W how often a read that follows a write at once misses it, and how long both take: probabilistically
- * bounded staleness (Bailis et al., VLDB 2012). It plays requests whose messages take as long as measured ones.
+ * Predicts, for each R and W, the latency and how often a read misses the write just before it: probabilistically
+ * bounded staleness (Bailis et al., VLDB 2012). It simulates requests with measured message latencies.
  */
 final class StalenessModel {
 
     /**
-     * How long messages take, in microseconds; none of the lists is empty.
-     *
-     * @param write from the coordinator to a replica that writes
-     * @param ack back from it
-     * @param read from the coordinator to a replica that reads
-     * @param answer back from it
+     * Measured latencies in microseconds: of a write and its acknowledgement, and of a read and its answer. No list is
+     * empty.
      */
     record Legs(List<Long> write, List<Long> ack, List<Long> read, List<Long> answer) {}
 
     /**
-     * What to expect of one setting.
+     * The forecast for one setting.
      *
-     * @param n how many replicas a key has
-     * @param r how many replicas must answer a read
-     * @param w how many replicas must acknowledge a write
-     * @param stale the share of reads that miss the write before them
-     * @param readMicros how long reads take
-     * @param writeMicros how long writes take
+     * @param stale the share of reads that miss the preceding write
      */
     record Forecast(int n, int r, int w, double stale, Latency readMicros, Latency writeMicros) {}
 
-    /** One replica in one play. */
+    /** One replica in one simulated request. */
     private record Copy(long writtenAt, long ackedAt, long askedAt, long answeredAt) {}
 
     private final Legs legs;
@@ -80,7 +71,10 @@ final class StalenessModel {
         return forecasts;
     }
 
-    /** Whether all these replicas were asked before the write reached them; the read began when it was acknowledged. */
+    /**
+     * Returns whether all these replicas were asked before the write reached them. The read starts at the
+     * acknowledgement.
+     */
     private static boolean isStale(List<Copy> asked, long readBegan) {
         return asked.stream().allMatch(copy -> copy.writtenAt() > readBegan + copy.askedAt());
     }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Keeps the traces of the last requests, and finds those of the dashboard's own.
+ * Keeps the traces of the last requests, and matches them to the dashboard's own requests.
  *
  * <p>Thread: any.
  */
@@ -25,7 +25,7 @@ public final class Traces {
 
     private static final int KEPT_MAX = 1_000;
 
-    /** Slow replicas may still answer when their coordinator waits no more. */
+    /** Slow replicas may still answer after their coordinator has stopped waiting. */
     private static final long LATE_MILLIS_MAX = 250;
 
     /** A request of the dashboard that is under way. */
@@ -35,23 +35,19 @@ public final class Traces {
         }
     }
 
-    /** What a coordinator has asked of a replica. */
+    /** A coordinator's request to one replica. */
     private record Call(String coordinator, long request, String replica) {}
 
-    /** A write, which two nodes tell if one passed it on to the other. */
-    private record Write(long id, CompletableFuture<ToldRequest> coordinated) {}
+    /** A write. If it was forwarded, two nodes report it. */
+    private record Write(long id, CompletableFuture<ReportedRequest> coordinated) {}
 
-    private final Map<Long, ToldRequest> kept = new LinkedHashMap<>();
+    private final Map<Long, ReportedRequest> kept = new LinkedHashMap<>();
     private final Map<Call, CompletableFuture<RequestServed>> served = new LinkedHashMap<>();
     private final Map<WriteId, Write> writes = new LinkedHashMap<>();
     private final List<Expected> expected = new ArrayList<>();
     private long last;
 
-    /**
-     * Says that the dashboard is about to make a request. Of two equal requests under way at once either may get either trace.
-     *
-     * @param node the id of the node that will be asked
-     */
+    /** Announces a request of the dashboard to a node. Two equal concurrent requests may get each other's trace. */
     public synchronized Expected expect(Operation operation, String node, String key) {
         Expected request = new Expected(operation, node, key, new CompletableFuture<>());
         expected.add(request);
@@ -63,44 +59,43 @@ public final class Traces {
     }
 
     /**
-     * Takes a request that has ended. A write that was passed on is told by two nodes. Both traces get the same id; that of the
-     * node that was asked stays.
+     * Records a finished request. Both reports of a forwarded write get the same id, and the entry node's is kept.
      *
-     * @param tells whether another node still tells its part
-     * @return its trace, as soon as these nodes have told their part, or after a moment
+     * @param reports whether a report is expected from another node
+     * @return the trace, once those nodes have reported or after a short wait
      */
-    CompletableFuture<RequestTrace> add(RequestDone done, Predicate<String> tells) {
-        ToldRequest told = keep(done, tells);
+    CompletableFuture<RequestTrace> add(RequestDone done, Predicate<String> reports) {
+        ReportedRequest reported = keep(done, reports);
         Optional<Expected> own = take(done);
-        return told.whole()
+        return reported.whole()
                 .completeOnTimeout(null, LATE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenApply(ignored -> {
-                    RequestTrace trace = told.trace();
+                    RequestTrace trace = reported.trace();
                     own.ifPresent(request -> request.trace().complete(trace));
                     return trace;
                 });
     }
 
-    private ToldRequest keep(RequestDone done, Predicate<String> tells) {
+    private ReportedRequest keep(RequestDone done, Predicate<String> reports) {
         Write write = write(done);
         String coordinator = done.trace().coordinator();
-        boolean isPassedOn = !coordinator.equals(done.node());
-        ToldRequest told = new ToldRequest(
+        boolean isForwarded = !coordinator.equals(done.node());
+        ReportedRequest reported = new ReportedRequest(
                 write.id(),
                 done,
                 asked(done)
-                        .filter(tells)
+                        .filter(reports)
                         .map(replica -> served(new Call(done.node(), done.request(), replica)))
                         .toList(),
-                isPassedOn && tells.test(coordinator) ? Optional.of(write.coordinated()) : Optional.empty());
+                isForwarded && reports.test(coordinator) ? Optional.of(write.coordinated()) : Optional.empty());
         synchronized (this) {
-            kept.compute(told.id(), (ignored, known) -> known == null || isPassedOn ? told : known);
+            kept.compute(reported.id(), (ignored, known) -> known == null || isForwarded ? reported : known);
             trim(kept);
         }
-        if (!isPassedOn) {
-            write.coordinated().complete(told);
+        if (!isForwarded) {
+            write.coordinated().complete(reported);
         }
-        return told;
+        return reported;
     }
 
     private synchronized Write write(RequestDone done) {
@@ -111,7 +106,7 @@ public final class Traces {
         return write;
     }
 
-    /** The other nodes that a node has asked, without those that refused. */
+    /** Returns the other nodes that a node has asked, except those that refused. */
     private static Stream<String> asked(RequestDone done) {
         List<Message> messages = done.trace().messages();
         return messages.stream()
@@ -133,12 +128,12 @@ public final class Traces {
     }
 
     private synchronized CompletableFuture<RequestServed> served(Call call) {
-        CompletableFuture<RequestServed> told = served.computeIfAbsent(call, ignored -> new CompletableFuture<>());
+        CompletableFuture<RequestServed> reported = served.computeIfAbsent(call, ignored -> new CompletableFuture<>());
         trim(served);
-        return told;
+        return reported;
     }
 
-    /** Takes what a replica tells, be it before or after the request has ended. */
+    /** Records a replica's report, which may arrive before or after the coordinator's. */
     void served(RequestServed event) {
         served(new Call(event.coordinator(), event.request(), event.node())).complete(event);
     }
@@ -150,6 +145,6 @@ public final class Traces {
     }
 
     public synchronized Optional<RequestTrace> find(long id) {
-        return Optional.ofNullable(kept.get(id)).map(ToldRequest::trace);
+        return Optional.ofNullable(kept.get(id)).map(ReportedRequest::trace);
     }
 }

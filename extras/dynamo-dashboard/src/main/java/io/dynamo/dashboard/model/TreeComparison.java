@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Merkle trees of two replicas, along the first branch that differs (Dynamo §4.7).
  *
- * @param levels the root, and below it level by level the 16 children of the first place that differs; empty if a tree is not
- *     built, or if a node does not run
- * @param keys the keys where the tree ends, as far as they were reached. With few keys that is below the root
- * @param keyCount how many keys the first replica has in the partition; 0 if these are too many to count
+ * @param levels the root, then for each level the 16 children of the first tree node that differs; empty if a tree is
+ *     not built or a node is down
+ * @param keys the keys at the end of that branch; with few keys, directly below the root
+ * @param keyCount how many keys the first replica has in the partition; 0 if there are too many to count
  */
 public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int keyCount) {
 
@@ -34,9 +34,9 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
     private static final long ANSWER_MILLIS_MAX = 1_000;
 
     /**
-     * One place of both trees.
+     * One position in both trees.
      *
-     * @param path the place, in hexadecimal digits; empty for the root. Of a key, its name
+     * @param path hexadecimal digits, empty for the root; for a key, its name
      * @param a the hash of the first replica; empty if it lacks the key
      * @param b the hash of the second replica; empty if it lacks the key
      */
@@ -51,7 +51,7 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
         return new TreeComparison(walked.levels(), walked.keys(), count(a.inspect(), store, partition));
     }
 
-    /** A node tells of 100 keys at once. If there are more, it is asked for each child of the root. */
+    /** A node lists at most 100 keys at once, so larger partitions are counted by the children of the root. */
     private static int count(NodeInspector node, String store, int partition) {
         int all = get(node.leaves(store, partition, "")).size();
         if (all < LEAVES_MAX) {
@@ -124,7 +124,7 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
         return "0".repeat(Math.max(0, 32 - digits.length())) + digits;
     }
 
-    /** A node that closes meanwhile has no tree. */
+    /** A node that closes meanwhile counts as having no tree. */
     private static <T> List<T> get(CompletionStage<List<T>> stage) {
         try {
             return stage.toCompletableFuture()

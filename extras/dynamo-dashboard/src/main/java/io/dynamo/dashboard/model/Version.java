@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a key (Dynamo §4.4), as the page shows it.
  *
- * @param dot names the write that made it
- * @param name {@code v1} for the first version that was seen of the key, and so on
- * @param value the value; null for a tombstone
- * @param coordinator the node that wrote it
- * @param clock its vector clock
+ * @param dot identifies the write
+ * @param name {@code v1} for the key's first observed version, and so on
+ * @param value null for a tombstone
  * @param parents the versions that it replaced
  * @param at when it was written, in milliseconds since 1970
- * @param context gives a put the knowledge of this version; null if the version was not written through the dashboard
+ * @param context the context for a put that replaces it; null if it was not written through the dashboard
  */
 public record Version(
         String dot,
@@ -32,10 +30,8 @@ public record Version(
     /**
      * One entry of a vector clock.
      *
-     * @param node the coordinator
-     * @param counter how many writes of the coordinator are known
-     * @param incarnation 2 after the coordinator's first restart, and so on; null before it, when counting began
-     * @param actor names node and incarnation in the cluster
+     * @param incarnation 2 after the node's first restart, and so on; null before that
+     * @param actor identifies the node and its incarnation in the cluster
      */
     public record Entry(
             String node,

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Puts into one sentence what several nodes find out within a moment: that a member is silent, or answers again.
+ * Logs one line when several nodes notice at about the same time that a member is silent, or answers again.
  *
  * <p>Thread: any.
  */
@@ -38,7 +38,7 @@ final class ViewChanges {
             return;
         }
         if (changes.isEmpty()) {
-            later.execute(this::tell);
+            later.execute(this::flush);
         }
         Change change = new Change(NodeIds.shown(event.node()), NodeIds.shown(event.member()), event.to() == State.UP);
         if (!changes.contains(change)) {
@@ -46,7 +46,7 @@ final class ViewChanges {
         }
     }
 
-    private synchronized void tell() {
+    private synchronized void flush() {
         for (boolean isUp : new boolean[] {false, true}) {
             List<Change> left = new ArrayList<>(
                     changes.stream().filter(change -> change.isUp() == isUp).toList());

@@ -17,7 +17,7 @@ class WatchedKeysTest {
     }
 
     @Test
-    void moreKeysThanAreKept_replaceThoseThatNobodyLooksAt() {
+    void add_beyondTheLimit_evictsTheLeastRecentlyUsedKey() {
         look("first");
         look("second");
         for (int i = 2; i < WatchedKeys.KEYS_MAX; i++) {

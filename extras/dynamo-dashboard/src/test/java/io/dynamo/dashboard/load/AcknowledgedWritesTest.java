@@ -11,7 +11,7 @@ class AcknowledgedWritesTest {
     private final AcknowledgedWrites writes = new AcknowledgedWrites();
 
     @Test
-    void writeThatIsNowhere_isLostAfterAMinute_unlessItTurnsUp() {
+    void missingWrite_afterAMinute_isLostUntilFound() {
         writes.add("k", 1);
         writes.add("k", 2);
 
@@ -25,7 +25,7 @@ class AcknowledgedWritesTest {
     }
 
     @Test
-    void writeThatIsMissingWhileSomethingIsBroken_isNotLost() {
+    void missingWrite_duringAFault_isNotLost() {
         writes.add("k", 1);
         writes.checked(writes.of("k"), Set.of(), 0);
 
@@ -35,7 +35,7 @@ class AcknowledgedWritesTest {
     }
 
     @Test
-    void writeThatIsLost_staysSo_whenSomethingBreaksLater() {
+    void lostWrite_afterALaterFault_staysLost() {
         writes.add("k", 1);
         writes.checked(writes.of("k"), Set.of(), 0);
 

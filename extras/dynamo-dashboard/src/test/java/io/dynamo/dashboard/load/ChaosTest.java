@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Chaos among nodes that are always down, so that each repair has to revive one. */
+/** All nodes are always down here, so that each repair revives one. */
 class ChaosTest {
 
     private final List<String> revived = new CopyOnWriteArrayList<>();
@@ -65,7 +65,7 @@ class ChaosTest {
     }
 
     @Test
-    void repairThatFails_isTriedAgain() {
+    void failedRepair_isRetried() {
         revival = () -> {
             throw new IllegalStateException("no memory");
         };

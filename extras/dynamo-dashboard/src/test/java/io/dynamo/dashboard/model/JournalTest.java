@@ -11,7 +11,7 @@ class JournalTest {
     private record Said(String text) {}
 
     @Test
-    void listener_getsWhatItMissedAndThenWhatComes_inOrder() {
+    void listener_getsMissedThenNewEvents_inOrder() {
         Journal journal = new Journal(0);
         journal.append("said", new Said("one"));
         journal.append("said", new Said("two"));
@@ -23,7 +23,7 @@ class JournalTest {
     }
 
     @Test
-    void listener_thatMissedMoreThanIsKept_isTold() {
+    void listen_afterMissingMoreThanIsKept_returnsFalse() {
         Journal journal = new Journal(0);
         for (int i = 0; i < 10_001; i++) {
             journal.append("said", new Said("x"));

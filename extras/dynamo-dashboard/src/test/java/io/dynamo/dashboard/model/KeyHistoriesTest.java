@@ -20,7 +20,7 @@ class KeyHistoriesTest {
             new KeyHistories(new Journal(0), value -> new String(value, StandardCharsets.UTF_8));
 
     @Test
-    void keyThatIsStillLookedAt_outlivesThoseThatNobodyLooksAt() {
+    void recentlyWatchedKey_outlivesOlderKeys() {
         for (int i = 0; i < WatchedKeys.KEYS_MAX; i++) {
             histories.watch("k" + i);
         }
@@ -32,9 +32,9 @@ class KeyHistoriesTest {
         assertThat(histories.isWatched("k1")).isFalse();
     }
 
-    /** Events can be lost, so that no node ever tells of a write. */
+    /** Events can be lost, so a write may never be reported. */
     @Test
-    void writeThatNobodyWaitsForAnyMore_isNotTakenForALaterOneWithItsValue() {
+    void cancelledWrite_isNotMatchedToALaterVersionWithItsValue() {
         histories.watch("k");
         histories.stored("a", record("\"old\""));
         histories.found("k", List.of("\"old\""), Context.none());

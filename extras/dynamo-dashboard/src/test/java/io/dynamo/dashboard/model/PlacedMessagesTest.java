@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 class PlacedMessagesTest {
 
-    /** The replica has stored the version after 3 ms. Its coordinator has waited for 50 ms, and not heard of it. */
+    /** The replica stores the version after 3 ms. The coordinator waits 50 ms and gets no acknowledgement. */
     @Test
-    void answerThatDidNotArrive_isLost_andNoAcknowledgement() {
+    void undeliveredAnswer_isLost_andDoesNotCountAsAcknowledged() {
         Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", What.WRITE, List.of(), true, "");
         Trace trace =
                 new Trace("a", List.of("a", "b"), 2, 1, List.of(sent), Duration.ofMillis(1), Duration.ofMillis(50));

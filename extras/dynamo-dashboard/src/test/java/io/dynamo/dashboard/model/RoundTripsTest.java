@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 class RoundTripsTest {
 
     /**
-     * Every other write needs 10 ms to its replica and no time back, as in {@link StalenessModelTest}. Halves of the round
-     * trips would give half as many stale reads.
+     * Every other write takes 10 ms to its replica and no time back, as in {@link StalenessModelTest}. Halving the
+     * round trips would predict half as many stale reads.
      */
     @Test
-    void slowWayToTheReplica_isNotTakenForASlowWayBack() {
+    void slowRequestLeg_isNotAttributedToTheAnswer() {
         RoundTrips trips = new RoundTrips();
         for (int i = 0; i < 20; i++) {
             trips.add(trace("put", "write", "ack", i % 2 * 10_000));

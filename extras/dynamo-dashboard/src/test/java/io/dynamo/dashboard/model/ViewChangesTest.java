@@ -15,7 +15,7 @@ class ViewChangesTest {
     private final ViewChanges changes = new ViewChanges(log);
 
     @Test
-    void whatSeveralNodesFindOut_isOneSentence() {
+    void sameChange_seenBySeveralNodes_isLoggedOnce() {
         for (String node : new String[] {"c", "a", "b"}) {
             changes.add(change(node, "e", State.UP, State.SUSPECTED));
             changes.add(change(node, "e", State.SUSPECTED, State.UNREACHABLE));

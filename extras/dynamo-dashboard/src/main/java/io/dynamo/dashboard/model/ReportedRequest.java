@@ -9,22 +9,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * A request as one node has told it, with what the others tell of their part.
+ * A request as one node has reported it, with the reports of the other nodes involved.
  *
- * @param id names its trace
- * @param done what the node has told
- * @param served what the replicas tell that it has asked
- * @param passedOn what the coordinator tells of a write that the node has passed on; empty if it has not, or cannot be heard
+ * @param id the id of its trace
+ * @param served the reports of the replicas
+ * @param forwarded the coordinator's report of a forwarded write; empty if the write was not forwarded, or no report is
+ *     expected
  */
-record ToldRequest(
+record ReportedRequest(
         long id,
         RequestDone done,
         List<CompletableFuture<RequestServed>> served,
-        Optional<CompletableFuture<ToldRequest>> passedOn) {
+        Optional<CompletableFuture<ReportedRequest>> forwarded) {
 
-    /** Completes when all have told their part. */
+    /** Completes when all nodes have reported. */
     CompletableFuture<Void> whole() {
-        return passedOn.map(coordinated -> coordinated.thenCompose(ToldRequest::whole))
+        return forwarded.map(coordinated -> coordinated.thenCompose(ReportedRequest::whole))
                 .orElseGet(() -> CompletableFuture.allOf(served.toArray(CompletableFuture[]::new)));
     }
 
@@ -34,7 +34,7 @@ record ToldRequest(
     }
 
     private List<Message> messages() {
-        return passedOn.flatMap(coordinated -> Optional.ofNullable(coordinated.getNow(null)))
+        return forwarded.flatMap(coordinated -> Optional.ofNullable(coordinated.getNow(null)))
                 // Another coordinator may have been tried before.
                 .filter(other -> other.done().node().equals(done.trace().coordinator()))
                 .map(other -> PlacedMessages.of(done, other.done(), other.messages()))
