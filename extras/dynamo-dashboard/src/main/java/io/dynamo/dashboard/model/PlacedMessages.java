@@ -76,9 +76,12 @@ final class PlacedMessages {
                 .filter(message -> message.from().equals(replica) && isAnswer(message))
                 .filter(message -> message.at().compareTo(sent.at()) >= 0)
                 .findFirst();
-        Duration end = answer.map(back -> back.at().plus(back.took())).orElse(answered);
-        Duration there = between(sent.at(), arrived, end);
-        Duration back = between(there, answered, end);
+        // The replica's time is exact in length but not in position, so it is shifted to fit into the round trip.
+        Duration took = answered.minus(arrived);
+        Duration end = answer.map(back -> back.at().plus(back.took()))
+                .orElse(max(arrived, sent.at()).plus(took));
+        Duration there = max(sent.at(), min(arrived, end.minus(took)));
+        Duration back = min(there.plus(took), end);
         messages.set(messages.indexOf(sent), timed(sent, sent.at(), there, false));
         answer.ifPresentOrElse(
                 message -> messages.set(messages.indexOf(message), timed(message, back, end, false)),
@@ -102,9 +105,12 @@ final class PlacedMessages {
         return message.what() == What.ANSWER || message.what() == What.ACK;
     }
 
-    /** Clamps a time, because two clocks of one machine may differ by a microsecond. */
-    private static Duration between(Duration first, Duration time, Duration last) {
-        return time.compareTo(first) < 0 ? first : time.compareTo(last) > 0 ? last : time;
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) <= 0 ? a : b;
+    }
+
+    private static Duration max(Duration a, Duration b) {
+        return a.compareTo(b) >= 0 ? a : b;
     }
 
     private static Message timed(Message message, Duration at, Duration until, boolean isLost) {

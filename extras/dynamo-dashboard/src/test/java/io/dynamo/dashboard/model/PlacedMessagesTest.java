@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlacedMessagesTest {
 
@@ -36,5 +38,27 @@ class PlacedMessagesTest {
                         new Step(0, 1_000, "A", "B", "write", List.of(), false),
                         new Step(3_000, 0, "B", "A", "ack", List.of(), true));
         assertThat(placed.replicas()).extracting(Replica::ok).containsExactly(false);
+    }
+
+    /** Events have wall-clock times and traces monotonic ones, so the replica may seem to start before it was asked. */
+    @ParameterizedTest
+    @CsvSource({"99, 0", "103, 1000"})
+    void replicaTime_outsideTheRoundTrip_isShiftedAndKeepsItsLength(int servedMillis, int arrivedMicros) {
+        Duration half = Duration.ofMillis(101).dividedBy(2);
+        List<Message> messages = List.of(
+                new Message(Duration.ZERO, half, "a", "b", What.WRITE, List.of(), false, ""),
+                new Message(half, half, "b", "a", What.ACK, List.of(), false, ""));
+        Duration end = Duration.ofMillis(101);
+        Trace trace = new Trace("a", List.of("a", "b"), 2, 1, messages, end, end);
+        RequestDone done = new RequestDone(
+                "a", Instant.EPOCH.plus(end), Operation.PUT, "data", "k", Optional.empty(), 1, "", trace);
+        RequestServed served =
+                new RequestServed("b", Instant.ofEpochMilli(servedMillis), "data", "k", "a", 1, Duration.ofMillis(100));
+
+        List<Step> placed = RequestTrace.of(1, done, PlacedMessages.of(done, List.of(served)))
+                .messages();
+
+        assertThat(placed.get(0).took()).isEqualTo(arrivedMicros);
+        assertThat(placed.get(1).at()).isEqualTo(arrivedMicros + 100_000);
     }
 }
