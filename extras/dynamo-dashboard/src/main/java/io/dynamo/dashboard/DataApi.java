@@ -182,7 +182,8 @@ final class DataApi {
         String key = Input.key(ctx);
         Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
         Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
-        return write(key, null, context.isPresent() ? Input.context(context) : currentContext(key, entry(key, node)), node);
+        return write(
+                key, null, context.isPresent() ? Input.context(context) : currentContext(key, entry(key, node)), node);
     }
 
     private Context currentContext(String key, String entry) {

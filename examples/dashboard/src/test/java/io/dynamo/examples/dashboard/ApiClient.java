@@ -1,5 +1,8 @@
 package io.dynamo.examples.dashboard;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
+import org.awaitility.core.ConditionFactory;
 
 /** Calls the HTTP API. */
 final class ApiClient {
@@ -40,6 +44,40 @@ final class ApiClient {
 
     ApiClient(int port) {
         this.origin = "http://127.0.0.1:" + port;
+    }
+
+    /** Waits for a condition, and checks it at once and often. */
+    static ConditionFactory eventually() {
+        return await().atMost(Duration.ofSeconds(90)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25));
+    }
+
+    /** Repairs all faults, restores N, R and W, and waits until no node suspects another, so that the next test starts afresh. */
+    void reset() {
+        assertThat(post("/api/heal", "").status()).isEqualTo(200);
+        eventually()
+                .untilAsserted(() -> assertThat(get("/api/cluster").at("/nodes").findValuesAsText("state"))
+                        .containsOnly("up"));
+        assertThat(post("/api/cluster/config", "{\"n\": 3, \"r\": 2, \"w\": 2}").status())
+                .isEqualTo(200);
+    }
+
+    /** Waits until the cluster has exactly these members, and no change is under way. */
+    void awaitNodes(String... ids) {
+        eventually().untilAsserted(() -> {
+            Answer cluster = get("/api/cluster");
+            assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly(ids);
+            assertThat(cluster.text("/members/change")).isEmpty();
+        });
+    }
+
+    /** Waits until the workload's check has found every acknowledged write. */
+    void awaitAllWritesFound() {
+        eventually().untilAsserted(() -> {
+            Answer now = get("/api/workload");
+            assertThat(now.at("/found").asLong())
+                    .as(now.json().toPrettyString())
+                    .isEqualTo(now.at("/acknowledged").asLong());
+        });
     }
 
     static List<String> texts(JsonNode list) {

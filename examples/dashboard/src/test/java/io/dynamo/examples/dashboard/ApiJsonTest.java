@@ -3,9 +3,13 @@ package io.dynamo.examples.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Context;
+import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreQuorum;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +29,12 @@ class ApiJsonTest {
         JsonNode received = ApiJson.read(ApiJson.line(ApiJson.tree(sent)), JsonNode.class);
 
         assertThat(ApiJson.read(received, Sample.class)).isEqualTo(sent);
+    }
+
+    @Test
+    void clusterChange_ofEitherKind_keepsItsKind() {
+        for (ClusterChange change : List.of(MemberChange.join("f"), new StoreQuorum("data", 3, 1, 2))) {
+            assertThat(ApiJson.read(ApiJson.line(change), ClusterChange.class)).isEqualTo(change);
+        }
     }
 }

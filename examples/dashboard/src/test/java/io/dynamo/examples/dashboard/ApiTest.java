@@ -1,7 +1,7 @@
 package io.dynamo.examples.dashboard;
 
+import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +21,13 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The HTTP API on five real nodes. */
 class ApiTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static DashboardServer server;
     private static ApiClient api;
@@ -43,11 +41,8 @@ class ApiTest {
     }
 
     @AfterEach
-    void heal() {
-        assertThat(api.post("/api/heal", "").status()).isEqualTo(200);
-        assertThat(api.post("/api/cluster/config", "{\"n\": 3, \"r\": 2, \"w\": 2}")
-                        .status())
-                .isEqualTo(200);
+    void reset() {
+        api.reset();
     }
 
     @AfterAll
@@ -87,7 +82,7 @@ class ApiTest {
         assertThat(revived.at("/hintsDelivered").asInt())
                 .as(revived.json().toPrettyString())
                 .isEqualTo(1);
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() -> assertThat(api.get("/api/versions/cart_42").at("/holdings/" + victim + "/old"))
                         .hasToString("false"));
 
@@ -182,7 +177,7 @@ class ApiTest {
             assertThat(put.status()).as(put.json().toPrettyString()).isEqualTo(200);
         }
         api.post("/api/heal", "");
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             JsonNode holdings = api.get("/api/versions/cart_7").at("/holdings");
             for (String owner : list.subList(0, 3)) {
                 assertThat(holdings.at("/" + owner + "/versions")).as(owner).hasSize(2);
@@ -290,7 +285,7 @@ class ApiTest {
 
     /** A trace is complete once all replicas have reported. */
     private static void untilComplete(Answer done, Consumer<JsonNode> messages) {
-        await().atMost(PATIENCE).untilAsserted(() -> messages.accept(trace(done)));
+        eventually().untilAsserted(() -> messages.accept(trace(done)));
     }
 
     private static int took(JsonNode message) {
@@ -316,6 +311,7 @@ class ApiTest {
      * API predicted.
      */
     @Test
+    @Tag("nightly")
     void unreachableHint_antiEntropyRepairsTheStaleReplica() {
         String key = "{\"key\": \"order_9\"}";
         assertThat(api.post("/api/merkle/fill", key).text("/written")).isEqualTo("1100");
@@ -334,14 +330,14 @@ class ApiTest {
         Answer compared = api.post("/api/merkle/compare", key);
 
         assertThat(compared.status()).as(compared.json().toPrettyString()).isEqualTo(200);
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() -> assertThat(
                                 api.get("/api/merkle?key=order_9").at("/pairs").findValuesAsText("equal"))
                         .containsExactly("true", "true", "true"));
         assertThat(trees.at("/levels")).as(trees.json().toPrettyString()).hasSize(3);
         assertThat(trees.at("/keyCount").asInt()).isGreaterThan(1_100);
         int hashes = 1 + 16 + 16 + trees.at("/keys").size();
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() -> assertThat(api.get("/api/merkle?key=order_9")
                                 .at("/exchanges")
                                 .findValuesAsText("hashesCompared"))
@@ -361,12 +357,7 @@ class ApiTest {
         awaitWrites(50);
         Answer stopped = api.delete("/api/workload");
         assertThat(stopped.at("/running").asBoolean()).isFalse();
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            Answer now = api.get("/api/workload");
-            assertThat(now.at("/found").asLong())
-                    .as(now.json().toPrettyString())
-                    .isEqualTo(now.at("/acknowledged").asLong());
-        });
+        api.awaitAllWritesFound();
         assertThat(api.get("/api/workload").at("/lost").asLong()).isZero();
         assertThat(api.get("/api/latency").json().findValuesAsText("n"))
                 .as("settings of the current N and its neighbours")
@@ -376,8 +367,7 @@ class ApiTest {
 
     private static void awaitWrites(int count) {
         long before = api.get("/api/workload").at("/acknowledged").asLong();
-        await().atMost(PATIENCE)
-                .until(() -> api.get("/api/workload").at("/acknowledged").asLong() >= before + count);
+        eventually().until(() -> api.get("/api/workload").at("/acknowledged").asLong() >= before + count);
     }
 
     @ParameterizedTest

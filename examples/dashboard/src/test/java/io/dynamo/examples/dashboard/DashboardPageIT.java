@@ -17,9 +17,11 @@ import io.dynamo.dashboard.http.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page in a browser, on real nodes; screenshots stay in {@code target/screenshots}. */
+@Tag("nightly")
 class DashboardPageIT extends PageFixture {
 
     @Test
@@ -135,6 +137,7 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
+    @Tag("deep")
     void menu_slowsOneLinkAndADisk_andMendsThem() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -207,6 +210,7 @@ class DashboardPageIT extends PageFixture {
 
     /** As from a proxy while the dashboard restarts. A browser does not ask again by itself. */
     @Test
+    @Tag("deep")
     void refusedStream_isAskedForAgain() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             context.route("**/api/stream*", route -> route.fulfill(new Route.FulfillOptions().setStatus(502)));
@@ -247,6 +251,7 @@ class DashboardPageIT extends PageFixture {
 
     /** With motion: the picture plays, and ends with the same words. */
     @Test
+    @Tag("deep")
     void put_isReplayedSlowly_andCanBeWatchedAgain() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             ApiClient api = new ApiClient(server.port());
@@ -298,6 +303,7 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
+    @Tag("deep")
     void markup_inEveryField_isShownAsText() {
         String markup = "<img src=x onerror=alert(1)>";
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -324,6 +330,7 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
+    @Tag("deep")
     void backgroundWrites_areCounted_alsoWhileANodeIsPaused() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

@@ -1,25 +1,25 @@
 package io.dynamo.examples.dashboard;
 
+import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes join and leave through the HTTP API. */
 class MembersApiTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int KEYS = 50;
 
     @Test
+    @Tag("deep")
     void nodeJoins_anotherLeaves_andADeadOneIsRemoved_losingNoKey() {
         try (DashboardServer server =
                 DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0)) {
@@ -55,7 +55,7 @@ class MembersApiTest {
         assertThat(joining.at("/moves").findValuesAsText("to")).containsOnly("F");
         assertThat(joining.at("/moves").findValuesAsText("from")).containsExactly("A", "B", "C", "D", "E");
         assertThat(api.post("/api/nodes", "").status()).isEqualTo(409);
-        awaitNodes(api, "A", "B", "C", "D", "E", "F");
+        api.awaitNodes("A", "B", "C", "D", "E", "F");
         assertThat(api.get("/api/ring").texts("/owners")).isEqualTo(joining.texts("/owners"));
         assertThat(api.put("/api/data/key0", "{\"value\": 0, \"node\": \"F\"}").status())
                 .isEqualTo(200);
@@ -64,14 +64,14 @@ class MembersApiTest {
         Answer leaving = api.delete("/api/nodes/B");
         assertThat(leaving.status()).as(leaving.json().toPrettyString()).isEqualTo(202);
         assertThat(leaving.at("/moves").findValuesAsText("from")).containsOnly("B");
-        awaitNodes(api, "A", "C", "D", "E", "F");
+        api.awaitNodes("A", "C", "D", "E", "F");
         assertAllKeysAreThere(api, "A");
 
         assertNoWriteIsLost(api);
 
         api.post("/api/nodes/C/kill", "");
         assertThat(api.delete("/api/nodes/C").status()).isEqualTo(202);
-        awaitNodes(api, "A", "D", "E", "F");
+        api.awaitNodes("A", "D", "E", "F");
         awaitHolders(api, "A", "D", "E", "F");
         assertAllKeysAreThere(api, "E");
 
@@ -84,7 +84,7 @@ class MembersApiTest {
     /** Checks the background writes that ran during the membership changes. */
     private static void assertNoWriteIsLost(ApiClient api) {
         api.delete("/api/workload");
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             Answer now = api.get("/api/workload");
             assertThat(now.at("/acknowledged").asLong()).isGreaterThan(100);
             assertThat(now.at("/found").asLong())
@@ -96,17 +96,9 @@ class MembersApiTest {
         });
     }
 
-    private static void awaitNodes(ApiClient api, String... ids) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            JsonNode cluster = api.get("/api/cluster").json();
-            assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly(ids);
-            assertThat(cluster.at("/members/change").asText()).isEmpty();
-        });
-    }
-
     /** Former members and former owners must not be shown with a stale copy for ever. */
     private static void awaitHolders(ApiClient api, String... ids) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             for (int i = 0; i < KEYS; i++) {
                 JsonNode holdings = api.get("/api/versions/key" + i).at("/holdings");
                 assertThat(holdings.properties())

@@ -9,33 +9,32 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A browser and the dashboard of five nodes, shared by all tests of a class. */
+/** Shares one browser among all tests of a JVM, and a dashboard of five nodes among the tests of a class. */
 abstract class PageFixture {
 
     static TestBrowser browser;
     static DashboardServer server;
 
-    /** What went wrong in the pages of a test. */
+    /** The errors in the pages of a test. */
     final List<String> faults = new ArrayList<>();
 
     @BeforeAll
     static void openBrowser() {
-        browser = TestBrowser.launch();
+        if (browser == null) {
+            browser = TestBrowser.launch();
+            Runtime.getRuntime().addShutdownHook(new Thread(browser::close));
+        }
         server = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
     }
 
     @AfterEach
-    void heal() {
-        ApiClient api = new ApiClient(server.port());
-        api.post("/api/heal", "");
-        api.post("/api/cluster/config", "{\"r\": 2, \"w\": 2}");
+    void reset() {
+        new ApiClient(server.port()).reset();
     }
 
     @AfterAll
     static void close() {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (server != null) {
             server.close();
         }

@@ -1,8 +1,8 @@
 package io.dynamo.examples.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.BrowserContext;
@@ -11,51 +11,36 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the dashboard with nodes in child processes. */
+@Tag("nightly")
 class ProcessModeIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Pattern ADDRESS = Pattern.compile("http://localhost:(\\d+)/");
 
     /** Finally the dashboard is killed while one node is paused: no process or file may remain. */
     @Test
+    @Tag("deep")
     void killedNode_missesNothing_andNoProcessOutlivesTheDashboard(@TempDir Path temporary) throws IOException {
-        Process dashboard = start(4, temporary);
-        List<ProcessHandle> nodes = List.of();
-        try {
-            ApiClient api = new ApiClient(port(dashboard));
-            nodes = dashboard.descendants().toList();
-            assertThat(nodes).hasSize(4);
+        try (DashboardProcess dashboard = new DashboardProcess(4, temporary)) {
+            ApiClient api = new ApiClient(dashboard.port());
+            assertThat(dashboard.descendants()).hasSize(4);
             assertThat(api.get("/api/cluster").text("/mode")).isEqualTo("processes");
-            nodeJoins_andAnotherLeaves(api);
-            assertThat(api.post("/api/cluster/config", "{\"n\": 2}").at("/n").asInt())
-                    .isEqualTo(2);
-            assertThat(api.post("/api/cluster/config", "{\"n\": 3}").at("/n").asInt())
-                    .isEqualTo(3);
+
             String last = killedNode_getsItsMissedWrite(api);
             slowDisk_acknowledgesLate(api);
             cutOffNode_refusesWrites_untilHealed(api, last);
+
             api.post("/api/nodes/" + last + "/pause", "");
             assertThat(api.put("/api/data/cart_42", "1").status()).isEqualTo(200);
-            nodes = dashboard.descendants().toList();
-        } finally {
-            dashboard.destroyForcibly();
-            List<ProcessHandle> started = nodes;
-            await().atMost(PATIENCE).until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
         }
         try (var left = Files.list(temporary)) {
             assertThat(left.filter(path -> path.getFileName().toString().startsWith("dynamo-dashboard")))
@@ -64,25 +49,38 @@ class ProcessModeIT {
     }
 
     @Test
+    void killedNode_afterChangesOfMembersAndN_missesNothing(@TempDir Path temporary) throws IOException {
+        try (DashboardProcess dashboard = new DashboardProcess(4, temporary)) {
+            ApiClient api = new ApiClient(dashboard.port());
+
+            nodeJoins_andAnotherLeaves(api);
+            assertThat(api.post("/api/cluster/config", "{\"n\": 2}").at("/n").asInt())
+                    .isEqualTo(2);
+            assertThat(api.post("/api/cluster/config", "{\"n\": 3}").at("/n").asInt())
+                    .isEqualTo(3);
+
+            String last = killedNode_getsItsMissedWrite(api);
+            slowDisk_acknowledgesLate(api);
+            cutOffNode_refusesWrites_untilHealed(api, last);
+        }
+    }
+
+    @Test
     void clicks_killPauseCutHealAndGrow(@TempDir Path temporary) throws IOException {
         List<String> faults = new ArrayList<>();
         try (TestBrowser browser = TestBrowser.launch();
-                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            Process dashboard = start(3, temporary);
-            try {
-                Page page = TestBrowser.open(context, port(dashboard), faults);
-                killsAndRevives(page, dashboard);
-                pausesAndCuts_untilHealed(page, dashboard);
-                playsTheJoinStory(page);
-                assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
-            } finally {
-                dashboard.destroyForcibly();
-            }
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE);
+                DashboardProcess dashboard = new DashboardProcess(3, temporary)) {
+            Page page = TestBrowser.open(context, dashboard.port(), faults);
+            killsAndRevives(page, dashboard);
+            pausesAndCuts_untilHealed(page, dashboard);
+            playsTheJoinStory(page);
+            assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
         }
         assertThat(faults).isEmpty();
     }
 
-    private static void killsAndRevives(Page page, Process dashboard) {
+    private static void killsAndRevives(Page page, DashboardProcess dashboard) {
         page.click("#writing");
         page.click("#put");
         assertThat(page.locator("#said h2")).hasText(Pattern.compile("v1 is stored on .*"));
@@ -97,7 +95,7 @@ class ProcessModeIT {
         assertThat(page.locator("#health")).hasText("All 3 nodes are up");
     }
 
-    private static void pausesAndCuts_untilHealed(Page page, Process dashboard) {
+    private static void pausesAndCuts_untilHealed(Page page, DashboardProcess dashboard) {
         page.click("[aria-label^='Node C']");
         page.click("#menu >> text=Pause");
         assertThat(page.locator("#health")).containsText("C is paused");
@@ -139,36 +137,14 @@ class ProcessModeIT {
         }
     }
 
-    private static Process start(int nodes, Path temporary) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Djava.io.tmpdir=" + temporary,
-                        Main.class.getName(),
-                        "--mode=processes",
-                        "--nodes=" + nodes,
-                        "--port=0")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-    }
-
     private static void nodeJoins_andAnotherLeaves(ApiClient api) {
         assertThat(api.put("/api/data/early", "1").status()).isEqualTo(200);
         assertThat(api.post("/api/nodes", "").text("/node")).isEqualTo("E");
-        awaitNodes(api, "A", "B", "C", "D", "E");
+        api.awaitNodes("A", "B", "C", "D", "E");
         assertThat(api.delete("/api/nodes/A").status()).isEqualTo(202);
-        awaitNodes(api, "B", "C", "D", "E");
+        api.awaitNodes("B", "C", "D", "E");
         assertThat(api.get("/api/data/early?node=E").at("/siblings")).hasSize(1);
         assertThat(api.get("/api/data").at("/keys").findValuesAsText("key")).contains("early");
-    }
-
-    private static void awaitNodes(ApiClient api, String... ids) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            Answer cluster = api.get("/api/cluster");
-            assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly(ids);
-            assertThat(cluster.text("/members/change")).isEmpty();
-        });
     }
 
     /** Returns the node that is last on the key's list. */
@@ -181,7 +157,7 @@ class ProcessModeIT {
                 "/api/data/cart_42",
                 "{\"value\": {\"item\": \"mouse\"}, \"context\": \"" + first.text("/context") + "\"}");
         assertThat(second.status()).as(second.json().toPrettyString()).isEqualTo(200);
-        await().atMost(PATIENCE).until(() -> waitingFor(list.get(0), api) > 0);
+        eventually().until(() -> waitingFor(list.get(0), api) > 0);
 
         Answer revived = api.post("/api/nodes/" + list.get(0) + "/revive", "");
         assertThat(revived.at("/up").asBoolean())
@@ -190,7 +166,7 @@ class ProcessModeIT {
         assertThat(revived.at("/hintsDelivered").asInt())
                 .as(revived.json().toPrettyString())
                 .isPositive();
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(api.get("/api/versions/cart_42").at("/holdings/" + list.get(0) + "/old"))
                                 .hasToString("false"));
@@ -204,7 +180,7 @@ class ProcessModeIT {
         String slow = api.get("/api/ring/key/ledger").texts("/preferenceList").get(1);
         api.post("/api/nodes/" + slow + "/disk", "{\"delayMillis\": 100}");
         // The other processes watch the key a moment after the first request for it.
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             Answer put = api.put("/api/data/ledger", "1");
             JsonNode messages = api.get("/api/traces/" + put.text("/traceId")).at("/messages");
             assertThat(messages)
@@ -232,20 +208,9 @@ class ProcessModeIT {
         api.post("/api/network", "{\"from\": \"" + node + "\", \"cut\": true, \"to\": " + Json.write(others) + "}");
         assertThat(api.put("/api/data/lonely?node=" + node, "1").status()).isEqualTo(503);
         api.post("/api/heal", "");
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() -> assertThat(
                                 api.put("/api/data/lonely?node=" + node, "1").status())
                         .isEqualTo(200));
-    }
-
-    private static int port(Process dashboard) throws IOException {
-        BufferedReader output = dashboard.inputReader(StandardCharsets.UTF_8);
-        for (String line = output.readLine(); line != null; line = output.readLine()) {
-            Matcher address = ADDRESS.matcher(line);
-            if (address.find()) {
-                return Integer.parseInt(address.group(1));
-            }
-        }
-        throw new AssertionError("the dashboard has ended");
     }
 }

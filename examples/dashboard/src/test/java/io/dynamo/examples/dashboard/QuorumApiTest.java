@@ -1,18 +1,17 @@
 package io.dynamo.examples.dashboard;
 
+import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** N changes through the HTTP API, while keys are there. */
+/** Changes N through the HTTP API. Each change waits for several rounds of the cluster, in real time. */
+@Tag("deep")
 class QuorumApiTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final DashboardServer server =
             DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
@@ -33,7 +32,7 @@ class QuorumApiTest {
 
         assertThat(api.post("/api/cluster/config", "{\"n\": 1}").json()).hasToString("{\"n\":1,\"r\":1,\"w\":1}");
         assertThat(api.get("/api/data/rare").at("/siblings")).hasSize(1);
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() -> assertThat(api.get("/api/versions/rare").at("/holdings"))
                         .as("former owners delete it")
                         .hasSize(1));
@@ -54,7 +53,7 @@ class QuorumApiTest {
         assertThat(cluster.text("/members/change")).isEqualTo("Partitions get other owners");
         assertThat(cluster.text("/members/news")).doesNotContain("N = 4");
         api.post("/api/nodes/C/revive", "");
-        await().atMost(PATIENCE)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(api.get("/api/cluster").at("/config")).hasToString("{\"n\":4,\"r\":1,\"w\":2}"));
     }

@@ -6,10 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Saves screenshots to {@code target/screenshots}. */
+/**
+ * Saves screenshots to {@code target/screenshots}. They assert nothing and are slow, so only the nightly tier takes
+ * them.
+ */
 final class Screenshots {
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
+
+    private static final boolean IS_ON = "nightly".equals(System.getProperty("test.tier"));
 
     private Screenshots() {}
 
@@ -25,8 +30,10 @@ final class Screenshots {
     }
 
     static void screenshot(Page page, String name, String step) {
-        page.screenshot(new Page.ScreenshotOptions()
-                .setPath(SCREENSHOTS.resolve(name + "-" + step + ".png"))
-                .setFullPage(name.contains("390")));
+        if (IS_ON) {
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(SCREENSHOTS.resolve(name + "-" + step + ".png"))
+                    .setFullPage(name.contains("390")));
+        }
     }
 }

@@ -11,21 +11,36 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.testkit.Tier;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the guided stories of the page in a browser, on real nodes. */
+/** Tests the guided stories of the page in a browser, on real nodes. The deep tier runs a sample. */
+@Tag("nightly")
 class StoriesPageIT extends PageFixture {
 
     /** Steps of the stories that the design has a picture of. */
     private static final Map<String, String> PICTURES =
             Map.of("1-2", "conflict", "2-2", "split", "3-3", "trees", "4-0", "gossip");
 
+    static Stream<Object[]> screens() {
+        return Stream.of(
+                        new Object[] {1280, 800, ColorScheme.LIGHT},
+                        new Object[] {390, 844, ColorScheme.LIGHT},
+                        new Object[] {1280, 800, ColorScheme.DARK},
+                        new Object[] {1680, 1050, ColorScheme.LIGHT})
+                .limit(Tier.size(2, 4));
+    }
+
     @ParameterizedTest
-    @CsvSource({"1280, 800, LIGHT", "1280, 800, DARK", "1680, 1050, LIGHT", "390, 844, LIGHT"})
+    @MethodSource("screens")
+    @Tag("deep")
     void firstStory_atEverySize_losesNothing(int width, int height, ColorScheme scheme) {
         try (BrowserContext context = browser.context(width, height, scheme, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -61,6 +76,7 @@ class StoriesPageIT extends PageFixture {
                 "3 | All copies are the same again | trees",
                 "4 | They have found each other again | gossip",
             })
+    @Tag("deep")
     void otherStories_endWell(String story, String end, String panel) {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -121,6 +137,7 @@ class StoriesPageIT extends PageFixture {
 
     /** Somebody else writes the key right after the story did. */
     @Test
+    @Tag("deep")
     void secondStory_speaksOfItsOwnWrites() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {

@@ -17,9 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Debian's Chromium with the dashboard's page. */
+/** Drives the system's Chromium or Chrome. */
 final class TestBrowser implements AutoCloseable {
 
     private static final double PATIENCE_MILLIS = 40_000;
@@ -33,7 +34,7 @@ final class TestBrowser implements AutoCloseable {
     }
 
     static TestBrowser launch() {
-        Path chromium = require("chromium");
+        Path chromium = require("chromium", "chromium-browser", "google-chrome");
         Path node = require("node");
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
         Playwright playwright = Playwright.create(new Playwright.CreateOptions()
@@ -51,19 +52,17 @@ final class TestBrowser implements AutoCloseable {
         return new TestBrowser(playwright, playwright.chromium().launch(options));
     }
 
-    /** A build service must not leave the test out; a person without a browser may. */
-    private static Path require(String command) {
-        for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
-            Path found = Path.of(directory, command);
-            if (Files.isExecutable(found)) {
-                return found;
-            }
-        }
-        String reason = "this test needs " + command + " on the PATH; .ci/setup installs it";
-        if (Boolean.parseBoolean(System.getenv("CI"))) {
-            fail(reason);
-        }
-        return Assumptions.abort(reason);
+    /** Finds the first of these programs on the PATH. Without one the test is skipped, or fails in CI. */
+    private static Path require(String... commands) {
+        return Stream.of(commands)
+                .flatMap(command -> Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                        .map(directory -> Path.of(directory, command)))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseGet(() -> {
+                    String reason = "this test needs " + String.join(" or ", commands) + " on the PATH; see .ci/setup";
+                    return Boolean.parseBoolean(System.getenv("CI")) ? fail(reason) : Assumptions.abort(reason);
+                });
     }
 
     BrowserContext context(int width, int height, ColorScheme scheme, ReducedMotion motion) {
@@ -75,12 +74,12 @@ final class TestBrowser implements AutoCloseable {
         return context;
     }
 
-    /** Opens the page of a dashboard; {@code faults} gets what goes wrong in it. */
+    /** Opens the page of a dashboard, and collects its errors in {@code faults}. */
     static Page open(BrowserContext context, int port, List<String> faults) {
         String origin = "http://127.0.0.1:" + port;
         Page page = context.newPage();
         page.onConsoleMessage(message -> {
-            // The browser warns of how axe-core reads colours.
+            // The browser warns about how axe-core reads colours.
             boolean isOfAxe = message.text().contains("getImageData");
             if (!isOfAxe && List.of("error", "warning").contains(message.type())) {
                 faults.add("console: " + message.text());
@@ -101,7 +100,7 @@ final class TestBrowser implements AutoCloseable {
         return page;
     }
 
-    /** Presses the button that a story offers, and waits until the story goes on. */
+    /** Clicks the story's button, and waits until the step is done. */
     static void next(Page page) {
         Locator done = page.locator("#dots li.done");
         int before = done.count();

@@ -42,7 +42,8 @@ public interface ClusterBackend extends AutoCloseable {
 
     /** Returns the exception for a request that finds all nodes down. */
     static ProblemException noNodeRunning() {
-        return Problem.of(503, "No node is running", "all nodes are down: revive one").exception();
+        return Problem.of(503, "No node is running", "all nodes are down: revive one")
+                .exception();
     }
 
     /**

@@ -34,7 +34,8 @@ public record ClusterState(
      * @param news describes the last change, under way or finished
      * @param told the nodes that know the last step of that change
      */
-    record Members(long number, String phase, String change, String next, String news, List<GossipNews.Informed> told) {}
+    record Members(
+            long number, String phase, String change, String next, String news, List<GossipNews.Informed> told) {}
 
     /** N, R and W (Dynamo §4.5). */
     public record Config(int n, int r, int w) {}

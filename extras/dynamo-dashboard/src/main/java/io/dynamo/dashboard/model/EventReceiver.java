@@ -176,7 +176,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.EventsLost lost) {
             log.add(
                     Kind.NODE,
-                    node + " emitted events faster than the dashboard could read them: " + lost.count() + " are missing",
+                    node + " emitted events faster than the dashboard could read them: " + lost.count()
+                            + " are missing",
                     List.of(node));
         }
     }

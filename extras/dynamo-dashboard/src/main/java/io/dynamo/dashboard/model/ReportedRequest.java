@@ -24,7 +24,8 @@ record ReportedRequest(
 
     /** Completes when all nodes have reported. */
     CompletableFuture<Void> whole() {
-        return forwarded.map(coordinated -> coordinated.thenCompose(ReportedRequest::whole))
+        return forwarded
+                .map(coordinated -> coordinated.thenCompose(ReportedRequest::whole))
                 .orElseGet(() -> CompletableFuture.allOf(served.toArray(CompletableFuture[]::new)));
     }
 
@@ -34,7 +35,8 @@ record ReportedRequest(
     }
 
     private List<Message> messages() {
-        return forwarded.flatMap(coordinated -> Optional.ofNullable(coordinated.getNow(null)))
+        return forwarded
+                .flatMap(coordinated -> Optional.ofNullable(coordinated.getNow(null)))
                 // Another coordinator may have been tried before.
                 .filter(other -> other.done().node().equals(done.trace().coordinator()))
                 .map(other -> PlacedMessages.of(done, other.done(), other.messages()))

@@ -26,11 +26,16 @@ final class ViewChanges {
     private record Change(String node, String member, boolean isUp) {}
 
     private final EventLog log;
-    private final Executor later = CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS);
+    private final Executor later;
     private final List<Change> changes = new ArrayList<>();
 
     ViewChanges(EventLog log) {
+        this(log, CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    ViewChanges(EventLog log, Executor later) {
         this.log = log;
+        this.later = later;
     }
 
     synchronized void add(MemberChanged event) {

@@ -1,18 +1,19 @@
 package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.NodeEvent.MemberChanged;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ViewChangesTest {
 
     private final EventLog log = new EventLog(new Journal(0));
-    private final ViewChanges changes = new ViewChanges(log);
+    private final List<Runnable> later = new ArrayList<>();
+    private final ViewChanges changes = new ViewChanges(log, later::add);
 
     @Test
     void sameChange_seenBySeveralNodes_isLoggedOnce() {
@@ -23,7 +24,7 @@ class ViewChangesTest {
         changes.add(change("e", "a", State.UNREACHABLE, State.UP));
         changes.add(change("e", "b", State.UNREACHABLE, State.UP));
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> log.lines(0, 10).size() == 2);
+        later.forEach(Runnable::run);
         assertThat(log.lines(0, 10))
                 .extracting(EventLog.Line::text)
                 .containsExactly("E has an answer from A and B again", "A, B and C have no answer from E");
