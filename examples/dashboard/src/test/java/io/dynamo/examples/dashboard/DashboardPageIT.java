@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The page in a browser, on real nodes; screenshots stay in {@code target/screenshots}. */
+/** Tests the page in a browser, on real nodes. The deep tier runs a sample. */
 @Tag("nightly")
 class DashboardPageIT extends PageFixture {
 
     @Test
-    void ownersOfTheKey_areNamedAnew_afterSomebodyElseAddsANode() {
+    void keyOwners_afterAnotherClientAddsANode_areUpdated() {
         try (DashboardServer growing =
                         DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -37,7 +37,7 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** On a cluster of its own, as the others expect each key where five nodes put it at first. */
+    /** Uses its own cluster, because the other tests rely on the initial placement. */
     @Test
     void sixthNode_joinsAndLeaves() {
         try (DashboardServer growing =
@@ -75,9 +75,9 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** The leader of a change tells all at once; a node that was cut off is told by one of them. */
+    /** The leader of a change informs all nodes at once; a node that was cut off learns the change by gossip. */
     @Test
-    void gossip_showsWhoToldWhom() {
+    void gossip_showsHowAChangeSpread() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -117,9 +117,9 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** The last step of the walkthrough; on a cluster of its own, as another N moves data. */
+    /** The last step of the walkthrough. Uses its own cluster, because changing N moves data. */
     @Test
-    void topBar_changesNAndRAndW_andSaysWhatFollows() {
+    void topBar_changesNAndRAndW_andShowsTheConsequence() {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, own);
@@ -138,7 +138,7 @@ class DashboardPageIT extends PageFixture {
 
     @Test
     @Tag("deep")
-    void menu_slowsOneLinkAndADisk_andMendsThem() {
+    void menu_slowsOneLinkAndADisk_andRepairsThem() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             page.click(".disc >> text=A");
@@ -163,7 +163,8 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
-    void readOfAnOldVersion_isNotCalledTheNewest() {
+    @Tag("deep")
+    void staleRead_namesTheMissedVersion() {
         ApiClient api = new ApiClient(server.port());
         List<String> list = api.get("/api/ring/key/stale").texts("/preferenceList");
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -188,9 +189,9 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** With three nodes there is nobody to stand in, and nothing that a page knew holds for another cluster. */
+    /** Three nodes have no fallback, so two stories are disabled. After a restart the page drops its old state. */
     @Test
-    void restartedDashboard_isShownAfresh() {
+    void restartedDashboard_resetsThePage() {
         DashboardServer first = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, first);
@@ -208,10 +209,10 @@ class DashboardPageIT extends PageFixture {
         }
     }
 
-    /** As from a proxy while the dashboard restarts. A browser does not ask again by itself. */
+    /** A proxy answers 502 while the dashboard restarts, and the browser does not retry that by itself. */
     @Test
     @Tag("deep")
-    void refusedStream_isAskedForAgain() {
+    void refusedStream_isRetried() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             context.route("**/api/stream*", route -> route.fulfill(new Route.FulfillOptions().setStatus(502)));
             Page page = open(context);
@@ -223,7 +224,7 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
-    void nodesInOtherProcesses_areNotSaidToBeDownOrEmpty() {
+    void nodesInOtherProcesses_areNotShownAsDownOrEmpty() {
         try (OneOfThree application = new OneOfThree();
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = TestBrowser.open(context, application.port(), faults);
@@ -249,7 +250,7 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** With motion: the picture plays, and ends with the same words. */
+    /** With motion, the animation plays and ends with the same caption. */
     @Test
     @Tag("deep")
     void put_isReplayedSlowly_andCanBeWatchedAgain() {
@@ -280,9 +281,9 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Nothing moves by itself for long, however often other clients use the key. */
+    /** The page soon stops animating, however often other clients use the key. */
     @Test
-    void requestsOfOthers_areReplayedTwice_thenOnlyTheirResultsAreShown() {
+    void requestsOfOtherClients_areReplayedTwice_thenOnlyTheirResultsAreShown() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             Page page = open(context);
@@ -331,7 +332,7 @@ class DashboardPageIT extends PageFixture {
 
     @Test
     @Tag("deep")
-    void backgroundWrites_areCounted_alsoWhileANodeIsPaused() {
+    void backgroundWrites_areCounted_evenWhileANodeIsPaused() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
             page.click("#writing");

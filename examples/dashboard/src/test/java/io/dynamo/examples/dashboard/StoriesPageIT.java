@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("nightly")
 class StoriesPageIT extends PageFixture {
 
-    /** Steps of the stories that the design has a picture of. */
+    /** The story steps that get extra screenshots. */
     private static final Map<String, String> PICTURES =
             Map.of("1-2", "conflict", "2-2", "split", "3-3", "trees", "4-0", "gossip");
 
@@ -107,7 +107,7 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    void firstStory_withoutAFallback_speaksOfNoHint() {
+    void firstStory_withoutAFallback_mentionsNoHint() {
         try (DashboardServer small =
                         DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -122,7 +122,7 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    void firstStory_whereEveryNodeHasToStore_saysThatWritesAreRefused() {
+    void firstStory_withWOfAllNodes_saysThatWritesAreRefused() {
         try (DashboardServer small =
                         DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
@@ -135,10 +135,10 @@ class StoriesPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Somebody else writes the key right after the story did. */
+    /** Another client writes the key right after the story does. */
     @Test
     @Tag("deep")
-    void secondStory_speaksOfItsOwnWrites() {
+    void secondStory_withAConcurrentWriter_describesItsOwnWrites() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
