@@ -137,7 +137,6 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void menu_slowsOneLinkAndADisk_andRepairsThem() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -252,7 +251,6 @@ class DashboardPageIT extends PageFixture {
 
     /** With motion, the animation plays and ends with the same caption. */
     @Test
-    @Tag("deep")
     void put_isReplayedSlowly_andCanBeWatchedAgain() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             ApiClient api = new ApiClient(server.port());
@@ -331,7 +329,6 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void backgroundWrites_areCounted_evenWhileANodeIsPaused() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes N through the HTTP API. Each change waits for several rounds of the cluster, in real time. */
-@Tag("deep")
+@Tag("nightly")
 class QuorumApiTest {
 
     private final DashboardServer server =
@@ -39,6 +39,7 @@ class QuorumApiTest {
     }
 
     @Test
+    @Tag("deep")
     void changeOfN_whileANodeIsDown_waitsForItsReturn() {
         api.post("/api/nodes/C/kill", "");
         Answer another = api.post("/api/cluster/config", "{\"r\": 1}");

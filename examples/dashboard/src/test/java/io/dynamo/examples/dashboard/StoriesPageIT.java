@@ -137,7 +137,6 @@ class StoriesPageIT extends PageFixture {
 
     /** Another client writes the key right after the story does. */
     @Test
-    @Tag("deep")
     void secondStory_withAConcurrentWriter_describesItsOwnWrites() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
