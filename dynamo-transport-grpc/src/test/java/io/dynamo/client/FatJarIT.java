@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and clients connect in a jar of all classes, in which one file of each name is left. */
+@Tag("deep")
 class FatJarIT {
 
     /** Runs in the class loader of the fat jar. */

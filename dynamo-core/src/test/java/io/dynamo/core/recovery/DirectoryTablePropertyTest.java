@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables are a join-semilattice: the order and number of merges do not matter. */
@@ -133,8 +134,9 @@ class DirectoryTablePropertyTest {
 
     /** A directory beyond the limit may be reported as present again; all nodes still reach the same table. */
     @Test
+    @Tag("sampled")
     void moreThanIsKept_nodesThatTellEachOther_endAlike() {
-        Cases.check(300, random -> {
+        Cases.sample(300, random -> {
             List<DirectoryTable> tables = new ArrayList<>();
             for (int node = 0; node < 3; node++) {
                 DirectoryTable table = DirectoryTable.EMPTY;

@@ -1,7 +1,6 @@
 package io.dynamo.examples.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
@@ -12,13 +11,13 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.testkit.ContinuousIntegration;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** Drives the system's Chromium or Chrome. */
 final class TestBrowser implements AutoCloseable {
@@ -59,10 +58,8 @@ final class TestBrowser implements AutoCloseable {
                         .map(directory -> Path.of(directory, command)))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseGet(() -> {
-                    String reason = "this test needs " + String.join(" or ", commands) + " on the PATH; see .ci/setup";
-                    return Boolean.parseBoolean(System.getenv("CI")) ? fail(reason) : Assumptions.abort(reason);
-                });
+                .orElseGet(() -> ContinuousIntegration.skip(
+                        "this test needs " + String.join(" or ", commands) + " on the PATH; see .ci/setup"));
     }
 
     BrowserContext context(int width, int height, ColorScheme scheme, ReducedMotion motion) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A receiver confirms each partition with its count and Merkle root, before the sender may delete it (Dynamo §4.9). */
@@ -105,6 +106,7 @@ class ConfirmationTest extends GrowingCluster {
 
     /** Frames take so long that writes to each partition are on their way at any moment. */
     @Test
+    @Tag("deep")
     void partitions_thatNeverRest_areConfirmedToo() {
         SimulationProfile.Network slow =
                 new SimulationProfile.Network(0, 0, Duration.ofMillis(20), Duration.ofMillis(60), 0, false, 0, 0);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class ForwardedWriteTest {
         "latest, 2, 500",
         "latest, 1, 9000",
     })
+    @Tag("deep")
     void coordinatorThatStoodStill_doesNotBringAReplacedValueBack(String store, int w, int millis) {
         assertTakesEffectOnce(store, w, (cluster, client, owner) -> cluster.pause(owner, Duration.ofMillis(millis)));
     }
@@ -50,6 +52,7 @@ class ForwardedWriteTest {
 
     @ParameterizedTest
     @CsvSource({"things, 1", "things, 2", "latest, 1", "latest, 2"})
+    @Tag("deep")
     void coordinatorThatIsCutOffWithItsVersion_doesNotBringAReplacedValueBack(String store, int w) {
         assertTakesEffectOnce(store, w, (cluster, client, owner) -> {
             for (String other : cluster.ids()) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -142,6 +143,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
+    @Tag("deep")
     void node_thatWasAwayForAYear_comesBackRight() {
         open(4, 3);
         for (int key = 0; key < KEYS; key++) {
@@ -253,6 +255,7 @@ class GrowingTest extends GrowingCluster {
 
     /** Then only a forgotten copy has the old values. Owners that get their partitions back would show it. */
     @Test
+    @Tag("deep")
     void deletedValues_stayDeleted_ifPurgedBeforeOrWhileOrAfterPartitionsMove() {
         SimulationProfile base = profile(4, 3);
         open(base.with(base.bounds().repairing(SECOND.multipliedBy(10)).purging(SECOND)));

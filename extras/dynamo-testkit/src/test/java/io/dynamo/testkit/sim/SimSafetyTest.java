@@ -31,6 +31,7 @@ class SimSafetyTest {
 
     @ParameterizedTest
     @MethodSource("found")
+    @Tag("deep")
     void seedThatOnceFoundSomething_findsNothing(String profile, long seed, String what) {
         assertThat(Simulation.run(seed, profile).violations())
                 .as("found once: %s", what)

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ class CallerErrorTest {
                 "watch",
                 "change members"
             })
+    @Tag("deep")
     void callerWithoutStack_harmsNoOtherCaller(String operation) throws InterruptedException {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.lastWriteWins());
