@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class DynamoConfigTest {
 
     @Test
-    void of_valueThatIsNull_isRefusedByName() {
+    void of_nullValue_isRefusedByName() {
         Map<String, String> settings = new HashMap<>();
         settings.put("quorum.n", null);
         assertThatThrownBy(() -> DynamoConfig.of(settings))

@@ -24,7 +24,7 @@ class PluginsTest {
     @TempDir
     private Path directory;
 
-    /** A provider that this module's own class path does not announce. */
+    /** A provider that is not registered on this module's class path. */
     public static final class Announced implements StorageProvider {
         /** For the service loader. */
         public Announced() {}
@@ -46,7 +46,7 @@ class PluginsTest {
     }
 
     @Test
-    void load_findsWhatOnlyTheContextClassLoaderKnows_onceOnly() throws IOException {
+    void load_providerOfTheContextClassLoader_isFoundOnce() throws IOException {
         assertThat(names()).doesNotContain("announced");
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -62,11 +62,11 @@ class PluginsTest {
     }
 
     @Test
-    void load_secondCopyOfTheLibraryInSightOfTheContextClassLoader_isIgnored() throws IOException {
+    void load_providerOfAnotherCopyOfTheLibrary_isIgnored() throws IOException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         Path services = Files.createDirectories(directory.resolve("copy/META-INF/services"));
-        // A provider of another copy implements another class of the same name, and so not this one.
+        // A provider from another copy of the library implements a different class with the same name.
         Files.writeString(
                 services.resolve(StorageProvider.class.getName()),
                 PluginsTest.class.getName() + "\n" + Announced.class.getName());
@@ -93,7 +93,7 @@ class PluginsTest {
         return new URLClassLoader(new URL[] {announcement(place)}, getClass().getClassLoader());
     }
 
-    /** A class path entry that announces the provider. */
+    /** A class path entry that registers the provider. */
     private URL announcement(String place) throws IOException, MalformedURLException {
         Path services = Files.createDirectories(directory.resolve(place + "/META-INF/services"));
         Files.writeString(services.resolve(StorageProvider.class.getName()), Announced.class.getName());

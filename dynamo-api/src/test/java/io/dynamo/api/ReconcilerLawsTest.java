@@ -48,13 +48,13 @@ final class ReconcilerLawsTest {
 
     @Test
     void check_mean_isNotAssociative() {
-        // idempotent and commutative, but repeating it goes on moving
+        // idempotent and commutative, but not associative
         assertThat(messages((a, b) -> (a + b) / 2)).contains("merge is not");
     }
 
     @Test
-    void check_equalOrTheSmallest_isNotAssociative() {
-        // rock, paper, scissors: commutative and idempotent, and only that
+    void check_rockPaperScissors_isNotAssociative() {
+        // rock, paper, scissors: commutative and idempotent, but not associative
         Reconciler<Integer> game = (a, b) -> a.equals(b) || (a + 1) % 3 == b ? b : a;
 
         assertThatThrownBy(() -> ReconcilerLaws.check(game, random -> random.nextInt(3)))
@@ -63,7 +63,7 @@ final class ReconcilerLawsTest {
     }
 
     @Test
-    void check_resultDependsOnHowOften_isNotTheSameEachTime() {
+    void check_statefulMerge_isFound() {
         AtomicInteger calls = new AtomicInteger();
 
         assertThat(messages((a, b) -> Math.max(Math.max(a, b), calls.incrementAndGet() > 500 ? calls.get() : 0)))
@@ -107,7 +107,7 @@ final class ReconcilerLawsTest {
 
     @Test
     void check_equalResultsWithDifferentBytes_areFoundByTheCodec() {
-        // as a list of arrival: sets are equal, bytes tell who came first
+        // kept in order of arrival: the sets are equal, their bytes are not
         Reconciler<Set<String>> ordered = (a, b) -> {
             Set<String> all = new java.util.LinkedHashSet<>(a);
             all.addAll(b);
@@ -122,7 +122,7 @@ final class ReconcilerLawsTest {
     }
 
     @Test
-    void check_codecThatForgets_isFound() {
+    void check_lossyCodec_isFound() {
         Codec<Integer> halves = codec(value -> String.valueOf(value / 2), text -> Integer.parseInt(text) * 2);
 
         assertThatThrownBy(() -> ReconcilerLaws.check(Math::max, NUMBERS, halves))

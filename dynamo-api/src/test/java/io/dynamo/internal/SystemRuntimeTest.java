@@ -17,7 +17,7 @@ class SystemRuntimeTest {
     private static final long LONG = TimeUnit.MINUTES.toNanos(1);
 
     @Test
-    void await_completeStage_isAnsweredWhateverTheLimit() throws InterruptedException, TimeoutException {
+    void await_completedStage_returnsWhateverTheTimeout() throws InterruptedException, TimeoutException {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             assertThat(runtime.await(CompletableFuture.completedFuture("x"), 0)).isEqualTo("x");
             assertThatThrownBy(() ->
@@ -28,7 +28,7 @@ class SystemRuntimeTest {
     }
 
     @Test
-    void random_eachLabel_isAStreamOfItsOwnThatDoesNotRepeat() {
+    void random_eachLabel_hasItsOwnStream() {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             RandomGenerator one = runtime.random("one");
             RandomGenerator same = runtime.random("one");
@@ -62,7 +62,7 @@ class SystemRuntimeTest {
     }
 
     @Test
-    void await_timeIsOver_saysSo() {
+    void await_afterTheTimeout_reportsIt() {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             assertThatThrownBy(() -> runtime.await(new CompletableFuture<>(), TimeUnit.MILLISECONDS.toNanos(5)))
                     .isInstanceOf(TimeoutException.class);
@@ -81,7 +81,7 @@ class SystemRuntimeTest {
     }
 
     @Test
-    void await_onOwnThread_isRefusedEvenIfNothingHasToBeWaitedFor() {
+    void await_onOwnThread_isRefusedEvenIfCompleted() {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             CompletableFuture<String> waited = CompletableFuture.supplyAsync(
                     () -> {

@@ -47,14 +47,14 @@ class WriteWindowTest {
     }
 
     @Test
-    void plainLoop_onANodeThatCompletesNothing_isRefusedBeyondTheMinimum() {
+    void writeLoop_onAStalledNode_isRefusedBeyondTheMinimum() {
         assertThat(admitted(50_000)).isEqualTo(WriteWindow.WRITES_MIN);
         now += 100 * MILLI;
         assertThat(admitted(50_000)).isZero();
     }
 
     @Test
-    void updates_areRefusedBeforeTheyRead_beyondTheSameNumber_andTheirWritesHaveRoom() {
+    void updates_beyondTheWindow_areRefusedBeforeReading() {
         assertThat(Stream.generate(writes::enterUpdate).limit(50_000).filter(isAdmitted -> isAdmitted))
                 .hasSize(WriteWindow.WRITES_MIN);
         assertThat(admitted(WriteWindow.WRITES_MIN)).isEqualTo(WriteWindow.WRITES_MIN);
@@ -64,7 +64,7 @@ class WriteWindowTest {
     }
 
     @Test
-    void fastNode_admitsWhatItCompletesInAFifthOfASecond() {
+    void fastNode_admitsAFifthOfASecondOfWrites() {
         write();
         now += 50 * MILLI;
         for (int i = 0; i < 1_000; i++) {
@@ -77,7 +77,7 @@ class WriteWindowTest {
     }
 
     @Test
-    void newProcess_sendsFewWritesAtOnce_andTheOthersInTheirTurn() {
+    void newProcess_sendsFewWritesAtOnce_andQueuesTheRest() {
         List<CompletableFuture<String>> all = new ArrayList<>();
         for (int i = 0; i < WriteWindow.WRITES_MIN; i++) {
             all.add(write());
@@ -94,7 +94,7 @@ class WriteWindowTest {
     }
 
     @Test
-    void writeThatHasWaitedForHalfItsTimeout_isRefusedAndNotSent() {
+    void write_queuedForHalfItsTimeout_isRefusedUnsent() {
         for (int i = 0; i < WriteWindow.SENT_FIRST; i++) {
             write();
         }

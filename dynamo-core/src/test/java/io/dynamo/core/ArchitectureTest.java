@@ -46,13 +46,13 @@ class ArchitectureTest {
                     + " interface there");
 
     @ArchTest
-    static final ArchRule causality_seesOnlyApiAndJavaBase = leaf("io.dynamo.core.versioning..");
+    static final ArchRule versioning_seesOnlyApiAndJavaBase = leaf("io.dynamo.core.versioning..");
 
     @ArchTest
     static final ArchRule ring_seesOnlyApiAndJavaBase = leaf("io.dynamo.core.ring..");
 
     @ArchTest
-    static final ArchRule tree_seesOnlyCausality = leaf("io.dynamo.core.merkle..", "io.dynamo.core.versioning..");
+    static final ArchRule merkle_seesOnlyVersioning = leaf("io.dynamo.core.merkle..", "io.dynamo.core.versioning..");
 
     @ArchTest
     static final ArchRule api_seesOnlyItselfAndJavaBase = leaf("io.dynamo.api..", "io.dynamo.spi..");
@@ -159,7 +159,7 @@ class ArchitectureTest {
         return describe("exported", type -> isExported(type));
     }
 
-    /** What a caller or an heir of an exported type can name. */
+    /** Matches the members that a caller or a subclass can use. */
     private static DescribedPredicate<JavaCodeUnit> visible() {
         return describe(
                 "visible",

@@ -4,8 +4,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Tries a law on generated cases. The seeds are the same in every build; a failure names the one that fails, and {@code
- * -Ddynamo.seed=} runs it alone.
+ * Checks a law on generated cases. The seeds are the same in every build; a failure names its seed, and
+ * {@code -Ddynamo.seed=} runs that case alone.
  */
 public final class Cases {
 
@@ -13,14 +13,14 @@ public final class Cases {
 
     private Cases() {}
 
-    /** Runs a law on so many cases, or on the one that is to be replayed. */
+    /** Checks a law on the given number of cases, or on the one being replayed. */
     public static void check(int count, Consumer<SplittableRandom> law) {
         check(0, count, law);
     }
 
     /**
-     * Runs a slow law, in a test with the tag {@code sampled}: a tenth of the cases in the first tier, the others in the deep
-     * one, and ten times as many new ones at night.
+     * Checks a slow law, in a test tagged {@code sampled}: a tenth of the cases in the first tier, the rest in the deep
+     * tier, and ten times as many new ones at night.
      */
     public static void sample(int count, Consumer<SplittableRandom> law) {
         int tenth = Math.max(1, count / 10);
@@ -45,7 +45,7 @@ public final class Cases {
         }
     }
 
-    /** Whether one case is run alone: then nothing can be said of all of them together. */
+    /** Returns whether a single case is being replayed, so that statistics over all cases do not apply. */
     public static boolean isReplay() {
         return Long.getLong(REPLAY) != null;
     }

@@ -19,7 +19,7 @@ class CasesTest {
     }
 
     @Test
-    void check_aCaseFails_namesTheSeedThatReplaysIt() {
+    void check_failingCase_namesItsSeed() {
         int[] runs = {0};
         assertThatThrownBy(
                         () -> Cases.check(100, random -> assertThat(++runs[0]).isNotEqualTo(42)))

@@ -29,7 +29,7 @@ class ClientDocumentIT {
     }
 
     @Test
-    void snippet_isThisOne_andRuns() throws IOException {
+    void snippet_matchesThisTest_andRuns() throws IOException {
         try (Clusters nodes = Clusters.open(2)) {
             snippet(nodes.seed("a"), nodes.seed("b"));
         }

@@ -26,7 +26,7 @@ class ClientSettingsTest {
     }
 
     @Test
-    void seeds_mayBeAListOfAFile(@TempDir Path folder) throws IOException {
+    void seeds_mayBeAListInAFile(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("client.conf"), "dynamo.client { seeds = [\"one:1\", \"two:2\"], timeout = 300ms }");
         ClientSettings settings = ClientSettings.read(DynamoConfig.load(file));
@@ -35,7 +35,7 @@ class ClientSettingsTest {
     }
 
     @Test
-    void settings_thatMakeNoSense_areRefusedTogether() {
+    void invalidSettings_areRefusedTogether() {
         assertThatThrownBy(() -> ClientSettings.read(DynamoConfig.of(Map.of(
                         "client.seeds",
                         "one:0",

@@ -34,7 +34,7 @@ record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
         return new Address("127.0.0.1", port(node));
     }
 
-    /** What a client of another language would open. */
+    /** Opens a plain gRPC channel, as a client in another language would. */
     ManagedChannel channel(String node) {
         return Grpc.newChannelBuilder(seed(node), InsecureChannelCredentials.create())
                 .build();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client's first contact with a cluster. */
+/** Tests a client's first contact with a cluster. */
 class ConnectIT {
 
     private static Clusters nodes;
@@ -49,7 +49,7 @@ class ConnectIT {
         nodes.close();
     }
 
-    /** A node that answers only the third request, as on a machine that has not finished its start. */
+    /** A node that answers only the third request, as on a machine that is still starting. */
     private static final class SlowAtFirst extends AdminGrpc.AdminImplBase {
         private final AtomicInteger requests = new AtomicInteger();
         private final RingResponse ring;
@@ -90,7 +90,7 @@ class ConnectIT {
     /** A node with TLS closes a connection in plain text. The client sees a reset if the node had not read everything. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void seedThatHangsUp_makesTheClientNameItsTlsSettings(boolean resets) throws IOException {
+    void seedThatHangsUp_errorNamesTheTlsSettings(boolean resets) throws IOException {
         try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture<DynamoClient> connected = CompletableFuture.supplyAsync(
                     () -> DynamoClient.connect("127.0.0.1:" + seed.getLocalPort()), task -> new Thread(task).start());
@@ -107,7 +107,7 @@ class ConnectIT {
     }
 
     @Test
-    void seedThatDoesNotListen_isNotTakenForOneWithTls() {
+    void seedThatIsDown_errorDoesNotBlameTls() {
         assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + FreePorts.inARow(1)))
                 .hasMessageContaining("Connection refused")
                 .hasMessageNotContaining("client.tls");

@@ -80,10 +80,10 @@ class DynamoClientIT {
     }
 
     @Test
-    void clockThatIsSet_refusesWritesForAMomentOnly() {
+    void clockJump_refusesWritesOnlyBriefly() {
         try (DynamoClient caller = DynamoClient.connect(nodes.seed("a"))) {
             Store<String> store = caller.store("clocks", Codec.utf8(), Reconciler.siblings());
-            // As if this process had been ten minutes behind when the nodes told their time.
+            // As if this process had been ten minutes behind when the nodes reported their time.
             for (String node : List.of("a", "b", "c", "d", "e")) {
                 caller.ring()
                         .clock()
@@ -95,7 +95,7 @@ class DynamoClientIT {
 
             assertThatThrownBy(() -> store.put("k", "one", Context.none())).hasMessageContaining("write id");
 
-            // Sooner than the ring is fetched anyway.
+            // Sooner than the periodic fetch of the ring.
             Awaitility.await()
                     .atMost(Duration.ofSeconds(5))
                     .ignoreExceptions()
@@ -122,7 +122,7 @@ class DynamoClientIT {
     }
 
     @Test
-    void updatesOfTwoClientsAtOnce_loseNothing() throws Exception {
+    void concurrentUpdatesOfTwoClients_loseNothing() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(16);
         try (DynamoClient second = DynamoClient.connect(nodes.seed("c"))) {
             List<Store<AddWinsCart>> stores = List.of(
@@ -155,7 +155,7 @@ class DynamoClientIT {
     }
 
     @Test
-    void oneNodeKilledUnderLoad_everyUpdateIsTold_andNoAcknowledgedOneIsLost() throws Exception {
+    void nodeKilledUnderLoad_everyUpdateEnds_andNoAcknowledgedOneIsLost() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try (Clusters three = Clusters.open(3);
                 DynamoClient caller = DynamoClient.connect(three.seed("a"), three.seed("b"), three.seed("c"))) {

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how a client tries one node after another, with simulated nodes whose behavior each test scripts. */
 class FailoverCallIT {
 
-    /** For silence that is to be waited for: a quarter of it is long on no machine. */
+    /** A timeout that tests wait out against a silent node; a quarter of it is short on any machine. */
     private static final Option SOON = Option.timeout(Duration.ofMillis(1_600));
 
     private final List<ScriptedNode> nodes = new ArrayList<>();
@@ -84,14 +84,14 @@ class FailoverCallIT {
     }
 
     @Test
-    void nodeThatIsGone_isPassedBy_andNothingCountsAsRepeated() {
+    void deadNode_isSkipped_andTheWriteIsNotARetry() {
         nodes.get(0).close();
         store().put("k", "v", Context.none());
         assertThat(nodes.get(1).puts()).extracting("name.repeated").containsExactly(false);
     }
 
     @Test
-    void silentNode_isPassedByAfterAQuarterOfTheTime_andItsWriteIsRepeatedByName() {
+    void silentNode_isSkippedAfterAQuarterOfTheTimeout_andTheWriteKeepsItsId() {
         nodes.get(0).answer(Answer.SILENCE);
         store().put("k", "v", Context.none(), SOON);
         PutRequest first = nodes.get(0).puts().get(0);
@@ -102,13 +102,13 @@ class FailoverCallIT {
     }
 
     @Test
-    void silentNode_doesNotHoldUpARead() {
+    void silentNode_doesNotBlockARead() {
         nodes.get(0).answer(Answer.SILENCE);
         assertThat(store().get("k", SOON).siblings()).containsExactly("v");
     }
 
     @Test
-    void refusal_doesNotEndATryThatIsStillOpen() {
+    void refusal_doesNotEndAPendingAttempt() {
         nodes.get(0).answer(Answer.AFTER_THE_OTHERS);
         nodes.get(1).answer(Answer.OVERLOADED);
         nodes.get(1).thenRelease(nodes.get(0));
@@ -127,7 +127,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void closedClient_failsWhatIsUnderWay_andWhatComesAfter() throws Exception {
+    void closedClient_failsPendingAndLaterCalls() throws Exception {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
         List<CompletableFuture<?>> underWay = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -152,7 +152,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void updatesThatWaitForTheirTurn_haveALimit_andTheOneBeforeThemGoesOn() throws Exception {
+    void queuedUpdates_beyondTheLimit_areRefused_andTheRunningOneContinues() throws Exception {
         nodes.get(0).answer(Answer.AFTER_THE_OTHERS);
         nodes.get(1).close();
         nodes.get(2).close();
@@ -167,7 +167,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void plainLoop_ofMoreUpdatesThanTheNodesComplete_isRefusedAtOnce() {
+    void updateLoop_fasterThanTheNodes_isRefusedAtOnce() {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -181,14 +181,14 @@ class FailoverCallIT {
     }
 
     @Test
-    void connectionThatBreaksAfterTheWriteWentOut_isRepeatedByName() {
+    void connectionLostAfterSending_writeIsRetriedWithItsId() {
         nodes.get(0).answer(Answer.BREAK);
         store().put("k", "v", Context.none());
         assertThat(nodes.get(1).puts()).extracting("name.repeated").containsExactly(true);
     }
 
     @Test
-    void nodeThatAppliedNothing_isFollowedByOneThatIsAskedForTheFirstTime() {
+    void notAppliedWrite_goesToTheNextNodeAsAFirstAttempt() {
         nodes.get(0).answer(Answer.NOT_APPLIED);
         store().put("k", "v", Context.none());
         assertThat(nodes.get(1).puts()).extracting("name.repeated").containsExactly(false);
@@ -232,7 +232,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void refusalAfterAnUnknownTry_staysUnknown_withTheName() {
+    void refusalAfterAnUnknownAttempt_staysUnknown_withTheWriteId() {
         nodes.get(0).answer(Answer.UNKNOWN);
         nodes.get(1).answer(Answer.LIMIT);
         assertThatThrownBy(() -> store().put("k", "v", Context.none()))
@@ -261,7 +261,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void otherRingInAnAnswer_isAskedForAtOnce() {
+    void newRingInAnAnswer_isFetchedAtOnce() {
         nodes.get(0).ring(List.of(nodes.get(1)));
         nodes.get(1).ring(List.of(nodes.get(1)));
         nodes.get(2).ring(List.of(nodes.get(1)));
@@ -274,7 +274,7 @@ class FailoverCallIT {
     }
 
     @Test
-    void update_keepsItsNameWhileUnknown_andRunsAgainOnlyIfNothingWasApplied() {
+    void update_keepsItsWriteIdWhileUnknown_andRerunsOnlyIfNotApplied() {
         AtomicInteger runs = new AtomicInteger();
         nodes.forEach(node -> node.answerOnce(Answer.UNKNOWN));
         assertThat(store().update("k", old -> {
@@ -304,11 +304,11 @@ class FailoverCallIT {
         UNKNOWN,
         LIMIT,
         OVERLOADED,
-        /** Well, but not before it is released. */
+        /** Answers normally, but only after it is released. */
         AFTER_THE_OTHERS
     }
 
-    /** A server that answers puts (and, unless said, gets) as it is told. */
+    /** A server that answers puts, and by default gets, as scripted. */
     private static final class ScriptedNode {
         private final Server server;
         private final List<PutRequest> puts = new CopyOnWriteArrayList<>();
@@ -332,7 +332,7 @@ class FailoverCallIT {
             return server.getPort();
         }
 
-        /** Answers what it held back, and from now on at once. */
+        /** Sends the held answers, and stops holding. */
         void release() {
             answer = Answer.WELL;
             released.complete(null);
@@ -371,7 +371,7 @@ class FailoverCallIT {
             ring = response.addPartitions(list).build();
         }
 
-        /** Its clock is wrong: it says so to clients, and refuses write ids with the right time. */
+        /** Gives the node a wrong clock: it reports that time to clients, and refuses write ids with the right time. */
         void setClock(Duration ahead) {
             clockAheadMillis = ahead.toMillis();
             ring = ring.toBuilder()
@@ -387,7 +387,7 @@ class FailoverCallIT {
             server.shutdownNow();
         }
 
-        /** Says what it was told to say; false if it is to answer well. */
+        /** Sends the scripted failure; returns false if the node should answer normally. */
         private boolean fails(Answer told, StreamObserver<?> observer) {
             asked.incrementAndGet();
             if (told == Answer.OVERLOADED && releases != null) {

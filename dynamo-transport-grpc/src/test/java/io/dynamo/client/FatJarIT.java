@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes and clients connect in a jar of all classes, in which one file of each name is left. */
+/** Nodes and clients connect from a fat jar, which keeps only one file of each name. */
 @Tag("deep")
 class FatJarIT {
 

@@ -167,7 +167,7 @@ class GrowingIT {
     @Tag("deep")
     void nodeWithSeedsAlone_joins() {
         try (Clusters one = Clusters.open(1)) {
-            // The usual port may be taken on this machine.
+            // The default port may be taken on this machine.
             DynamoConfig config = DynamoConfig.of(
                     Map.of("cluster.seeds.0", one.seed("a"), "transport.grpc.port", "" + FreePorts.inARow(1)));
             try (DynamoNode node = DynamoNode.open(config)) {
@@ -178,7 +178,7 @@ class GrowingIT {
 
     @Test
     @Tag("deep")
-    void singleNode_growsOverThreeZones_andOneOfThemMayBeLost() {
+    void singleNode_growsOverThreeZones_andSurvivesTheLossOfOne() {
         int port = FreePorts.inARow(1);
         String seed = "127.0.0.1:" + port;
         DynamoConfig first = DynamoConfig.of(Map.of(
@@ -198,10 +198,10 @@ class GrowingIT {
         }
     }
 
-    /** The memory engine loses everything, and nothing in the configuration of the first node names another one. */
+    /** The memory engine loses everything, and the configuration of the first node names no other node. */
     @Test
     @Tag("deep")
-    void firstNode_thatLosesItsDisk_returnsToItsCluster() {
+    void firstNode_afterDiskLoss_rejoinsItsCluster() {
         int port = FreePorts.inARow(1);
         DynamoConfig first =
                 DynamoConfig.of(Map.of("node.id", "a", "transport.type", "grpc", "transport.grpc.port", "" + port));
@@ -220,7 +220,7 @@ class GrowingIT {
         }
     }
 
-    /** With R = 1 an owner answers from what it has itself. */
+    /** With R = 1 an owner answers from its own data. */
     private static void assertHasAll(DynamoNode node, String value) {
         Awaitility.await().atMost(SETTLED).until(() -> node.health().ready());
         for (int i = 0; i < KEYS; i++) {
@@ -259,9 +259,9 @@ class GrowingIT {
         }
     }
 
-    /** The client must not take the failure for that of a node, and begin the change again through another one. */
+    /** The client must not mistake this for a node failure and restart the change through another node. */
     @Test
-    void change_thatIsAborted_failsForItsCaller() {
+    void abortedChange_failsForItsCaller() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             CompletableFuture<?> replaced =
@@ -296,7 +296,7 @@ class GrowingIT {
 
     @Test
     @Tag("deep")
-    void planOfAJoin_withZoneAndWeight_showsTheOwnersThatFollow() {
+    void planOfAJoin_withZoneAndWeight_showsTheNextOwners() {
         try (Clusters three = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             List<Move> planned = client.admin()
@@ -304,7 +304,7 @@ class GrowingIT {
                     .toCompletableFuture()
                     .join()
                     .moves();
-            // So that the join does not end.
+            // Keeps the join from ending.
             three.cluster().kill("c");
             try (DynamoNode d = join(
                     "d", three.seed("a"), "node.weight", "2", "node.zone", "west", "cluster.ready-timeout", "3s")) {
@@ -360,7 +360,7 @@ class GrowingIT {
 
     @Test
     @Tag("deep")
-    void nodeThatCannotJoin_isToldWhy() {
+    void refusedJoin_reportsTheReason() {
         try (Clusters one = Clusters.open(2)) {
             assertThatThrownBy(() -> join("b", one.seed("a"))).hasMessageContaining("give each node its own node.id");
             assertThatThrownBy(() -> join("c", one.seed("a"), "limits.value", "2MiB"))

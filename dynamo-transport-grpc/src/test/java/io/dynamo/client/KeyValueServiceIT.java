@@ -81,7 +81,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void session_isKept_andOneOfAnotherKeyIsRefused() {
+    void session_isHonored_andRefusedForAnotherKey() {
         ByteString seen = a.put(put("in a session", "one", BLIND).build()).getContext();
         GetRequest.Builder read = GetRequest.newBuilder()
                 .setStore("s")
@@ -120,7 +120,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void delete_takesWhatItSaw_andLeavesAConcurrentWrite() {
+    void delete_removesSeenVersions_andLeavesAConcurrentWrite() {
         a.put(put("gone", "old", BLIND).build());
         GetResponse seen = get("gone");
         b.put(put("gone", "concurrent", BLIND).build());
@@ -133,7 +133,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void writeRepeatedOnAnotherNode_isNotMadeTwice() {
+    void writeRetriedOnAnotherNode_isAppliedOnce() {
         WriteId id = WriteId.newBuilder()
                 .setEpochMillis(System.currentTimeMillis())
                 .setRandom(77)
@@ -148,7 +148,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void storeWhereTheLastWriteWins_hasOneValue() {
+    void lastWriteWinsStore_hasOneValue() {
         for (KeyValueGrpc.KeyValueBlockingStub node : List.of(a, b)) {
             node.put(put("k", "value", BLIND).setStore("last").build());
         }
@@ -172,7 +172,7 @@ class KeyValueServiceIT {
                     .keys(KeysRequest.newBuilder()
                             .setStore("many")
                             .setPage(page)
-                            // So long that no page ends because its time does.
+                            // Long enough that no page is cut short by its timeout.
                             .setOptions(ReadOptions.newBuilder().setTimeoutMillis(60_000))
                             .build());
             listed.addAll(response.getKeysList());
@@ -183,7 +183,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void badInput_isRefusedWithFieldValueAndWhatIsAllowed() {
+    void badInput_errorNamesFieldValueAndAllowedValues() {
         PutRequest.Builder put = put("k", "v", BLIND);
         refused(() -> a.put(put("k", "v", Seen.getDefaultInstance()).build()), "seen is not set");
         refused(() -> a.put(put("", "v", BLIND).build()), "a key of store s is empty");
@@ -249,7 +249,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void ring_isWhatLocateSays_andIsLeftOutWhenKnown() {
+    void ring_matchesLocate_andIsOmittedIfKnown() {
         RingResponse ring = admin.ring(RingRequest.getDefaultInstance());
         assertThat(ring.getCluster()).isEqualTo("dynamo");
         assertThat(ring.getNode()).isEqualTo("a");
@@ -273,7 +273,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void nodesThatAreMissing_areInTheHealth_andInTheFailure() {
+    void missingNodes_appearInHealthAndInFailures() {
         try (Clusters two = Clusters.open(2, "quorum.n", "2", "quorum.w", "2", "request.timeout", "300ms")) {
             ManagedChannel channel = two.channel("a");
             try {
@@ -311,7 +311,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void deadlineOfTheCall_shortensTheTimeOfTheRequest_andNeverProlongsIt() {
+    void callDeadline_shortensTheTimeout_andNeverExtendsIt() {
         try (Clusters two = Clusters.open(
                 2, "quorum.n", "2", "quorum.w", "2", "request.timeout", "20s", "write-id.retention", "30s")) {
             ManagedChannel channel = two.channel("a");
@@ -319,7 +319,7 @@ class KeyValueServiceIT {
                 KeyValueGrpc.KeyValueBlockingStub node = KeyValueGrpc.newBlockingStub(channel);
                 node.put(put("k", "v", BLIND).build());
                 two.cluster().kill("b");
-                // The node fails first, within what the call has left, and says what is known.
+                // The node times out before the call's deadline, and reports the outcome.
                 assertThatThrownBy(() -> node.withDeadlineAfter(2, TimeUnit.SECONDS)
                                 .put(put("k", "v", BLIND).build()))
                         .satisfies(e -> assertThat(said(e).getKind()).isEqualTo(Failure.Kind.KIND_QUORUM));
@@ -346,7 +346,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void nameFromAnotherTime_isRefused() {
+    void writeIdOutsideTheWindow_isRefused() {
         long now = System.currentTimeMillis();
         for (long millis : new long[] {0, now - 60_000, now + 3_600_000, now * 1_000}) {
             WriteName name = WriteName.newBuilder()
@@ -357,7 +357,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void contextThatGrewTooLong_isNoReasonToDenyAWriteThatWasApplied() {
+    void oversizedContext_doesNotFailAnAppliedWrite() {
         try (Clusters three = Clusters.open(3, "limits.context", "64B")) {
             StatusRuntimeException failure = null;
             Seen seen = BLIND;
@@ -393,7 +393,7 @@ class KeyValueServiceIT {
     }
 
     @Test
-    void nodeWhoseClientsAreOff_doesNotKnowTheService() {
+    void nodeWithClientsDisabled_doesNotOfferTheService() {
         try (Clusters one = Clusters.open(1, "transport.grpc.clients", "false")) {
             ManagedChannel channel = one.channel("a");
             try {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ReflectionIT {
 
     @Test
-    void client_thatKnowsTheAddressAlone_findsTheServicesAndUsesThem() throws Exception {
+    void client_withOnlyTheAddress_findsAndCallsTheServices() throws Exception {
         try (Clusters nodes = Clusters.open(1)) {
             ManagedChannel channel = nodes.channel("a");
             try {

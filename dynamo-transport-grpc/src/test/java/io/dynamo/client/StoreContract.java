@@ -39,7 +39,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What a store promises, whether it is that of an embedded node or of a remote client. */
+/** The contract of a store, on an embedded node and on a remote client. */
 abstract class StoreContract extends StoreFixture {
     private static final Reconciler<String> LONGER = (one, other) -> one.length() >= other.length() ? one : other;
     private static final Duration HOUR = Duration.ofHours(1);
@@ -77,7 +77,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void update_retriedWhereItsWriteIsNotKnown_saysSoAndChangesNothing() throws Exception {
+    void update_retriedWithAnUnknownWriteId_failsAndChangesNothing() throws Exception {
         WriteId id = unconfirmedUpdate("forgotten").writeId().orElseThrow();
 
         for (ThrowingCallable retry : List.<ThrowingCallable>of(
@@ -161,7 +161,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void putAndDelete_withoutAContext_replaceWhatIsThere() {
+    void putAndDelete_withoutAContext_replaceTheCurrentValue() {
         Store<String> store = texts("map");
         store.put("k", "one", Context.none());
         store.put("k", "other", Context.none(), Option.expiresAfter(HOUR));
@@ -174,7 +174,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void putsWithoutAContext_ofOneKeyAtOnce_makeNoSiblings() {
+    void concurrentPuts_withoutAContext_createNoSiblings() {
         AsyncStore<String> store = texts("map").async();
         List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -289,7 +289,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void asynchronousCall_failsItsStage_withWhatTheBlockingOneThrows() {
+    void asyncCall_failsWithTheExceptionOfTheBlockingCall() {
         AsyncStore<String> store = texts("bad").async();
 
         for (var stage : List.of(store.get(""), store.get("k", Option.r(6)), store.put("k".repeat(2_000), "v"))) {
@@ -348,7 +348,7 @@ abstract class StoreContract extends StoreFixture {
 
     /** Kotlin and others throw checked exceptions without declaring them. */
     @Test
-    void codecThatThrowsAnything_leavesAWayOut() {
+    void codecThatThrowsAnything_keyCanStillBeReplaced() {
         for (Throwable thrown : List.of(new IOException("checked"), new NoClassDefFoundError("missing"))) {
             String name = thrown.getClass().getSimpleName();
             nodes.cluster()
@@ -404,7 +404,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void contexts_goThroughTextAndEmbeddedNodes() {
+    void contexts_workAsTextAndOnEmbeddedNodes() {
         Store<String> here = texts("contexts");
         Store<String> there = nodes.cluster().node("c").store("contexts", Codec.utf8(), Reconciler.siblings());
         here.put("k", "one", here.get("k").context());
@@ -431,7 +431,7 @@ abstract class StoreContract extends StoreFixture {
     }
 
     @Test
-    void keys_areThoseOfTheWholeCluster() {
+    void keys_coverTheWholeCluster() {
         Store<String> store = texts("listed");
         Set<String> written = new TreeSet<>();
         for (int i = 0; i < 300; i++) {
@@ -449,8 +449,8 @@ abstract class StoreContract extends StoreFixture {
         store.put("order", "book", Context.none());
         List<CompletableFuture<Optional<String>>> all = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            // A dependent stage runs on a callback thread, or on this one if the answer is there already: both may
-            // wait.
+            // A dependent stage runs on a callback thread, or on this thread if the answer has already arrived. Both
+            // may block.
             all.add(store.async()
                     .get("user")
                     .thenApply(user -> store.get(user.value().orElseThrow()).value())

@@ -26,7 +26,7 @@ abstract class StoreFixture {
 
     Dynamo dynamo;
 
-    /** Returns the way into a cluster that is under test. It is, or it begins at, node a. */
+    /** Returns the node or client under test: node a, or a client with a as its seed. */
     abstract Dynamo open(Clusters cluster);
 
     @BeforeAll
@@ -75,7 +75,7 @@ abstract class StoreFixture {
                 .hasMessageNotContainingAny("storage", "0 of 1");
     }
 
-    /** Returns a codec that throws the given failure for each value that it reads, if there is one. */
+    /** Returns a codec that throws the given failure, if any, for each value that it decodes. */
     static Codec<String> codec(Function<String, byte[]> encode, @Nullable Throwable failure) {
         return new Codec<>() {
             @Override

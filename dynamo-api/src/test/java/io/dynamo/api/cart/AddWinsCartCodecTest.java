@@ -38,7 +38,7 @@ final class AddWinsCartCodecTest {
     }
 
     @Test
-    void decode_extremeCounters_comeBack() {
+    void decode_extremeCounters_roundTrip() {
         AddWinsCart cart = AddWinsCart.EMPTY.add("b", 1).stamp(Long.MIN_VALUE, Long.MAX_VALUE);
 
         AddWinsCart back = AddWinsCart.CODEC.decode(AddWinsCart.CODEC.encode(cart));

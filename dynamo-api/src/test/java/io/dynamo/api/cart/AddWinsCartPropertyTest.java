@@ -41,7 +41,7 @@ final class AddWinsCartPropertyTest {
     }
 
     @Test
-    void merge_allStatesOfAHistory_theOrderOfDeliveryDoesNotMatter() {
+    void merge_anyDeliveryOrder_givesTheSameCart() {
         SplittableRandom seeds = new SplittableRandom(SEED);
         for (int i = 0; i < CASES; i++) {
             long seed = seeds.nextLong();

@@ -100,7 +100,7 @@ final class AddWinsCartTest {
     }
 
     @Test
-    void remove_ofAnItemThatIsNotThere_isNoChange() {
+    void remove_absentItem_changesNothing() {
         assertThat(AddWinsCart.EMPTY.remove("book").hasPendingChanges()).isFalse();
         assertThat(AddWinsCart.EMPTY.stamp(ANN, 1)).isSameAs(AddWinsCart.EMPTY);
         assertThat(AddWinsCart.EMPTY.add("book", 1).remove("book").hasPendingChanges())
@@ -143,7 +143,7 @@ final class AddWinsCartTest {
     }
 
     @Test
-    void limits_outside_areRefused() {
+    void valuesOutsideTheLimits_areRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.add("", 1));
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.add("é".repeat(129), 1));
         assertThatIllegalArgumentException().isThrownBy(() -> AddWinsCart.EMPTY.add("\ud800", 1));
@@ -153,7 +153,7 @@ final class AddWinsCartTest {
     }
 
     @Test
-    void quantity_sumAboveTheLargestInt_stopsThere() {
+    void quantity_sumAboveTheLargestInt_saturates() {
         AddWinsCart cart = AddWinsCart.EMPTY;
         for (int i = 1; i <= 2_200; i++) {
             cart = cart.add("book", 1_000_000);
@@ -194,7 +194,7 @@ final class AddWinsCartTest {
     }
 
     @Test
-    void fold_removeConcurrentWithIt_leavesTheFoldedQuantity() {
+    void fold_concurrentRemove_leavesTheFoldedQuantity() {
         AddWinsCart base = AddWinsCart.EMPTY;
         for (int i = 1; i <= 32; i++) {
             base = base.add("book", 1).stamp(ANN, i);

@@ -23,7 +23,7 @@ final class CartHistory {
     /** One change of one sku; quantity 0 only removes. */
     private record Change(String sku, boolean removes, int quantity, BitSet visible) {}
 
-    /** A real cart, and what the model knows of it: the numbers of its changes. */
+    /** A real cart and its model: the numbers of its changes. */
     record State(AddWinsCart cart, BitSet known) {}
 
     private final RandomGenerator random;
@@ -40,7 +40,7 @@ final class CartHistory {
         return states.get(random.nextInt(states.size()));
     }
 
-    /** One update, merge or round trip; the state it made joins the others, so that old ones fork. */
+    /** Runs one update, merge or round trip. The new state is added to the old ones, so histories can fork. */
     State step() {
         State state = switch (random.nextInt(5)) {
             case 0, 1, 2 -> update(any());

@@ -65,7 +65,7 @@ final class UnionCartTest {
     }
 
     @Test
-    void limits_outside_areRefused() {
+    void valuesOutsideTheLimits_areRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> UnionCart.EMPTY.add("", 1));
         assertThatIllegalArgumentException().isThrownBy(() -> UnionCart.EMPTY.add("book", -1));
         assertThatIllegalArgumentException().isThrownBy(() -> UnionCart.EMPTY.remove("x".repeat(257)));

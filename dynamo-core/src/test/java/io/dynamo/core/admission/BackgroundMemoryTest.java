@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/** The records that wait in background work have one bound, however many lanes and exchanges wait. */
+/** Records queued by background work share one memory limit, however many lanes and exchanges there are. */
 class BackgroundMemoryTest {
 
     private static final long MAX = 8 << 20;
@@ -32,7 +32,7 @@ class BackgroundMemoryTest {
     }
 
     @Test
-    void smallRecords_areSoonHandledByTheHundred() {
+    void smallRecords_soonGetSmallReservations() {
         for (int i = 0; i < 100; i++) {
             BackgroundMemory.Room room = memory.reserve();
             assertThat(room).isNotNull();

@@ -46,7 +46,7 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void afterAPause_aShortBurst_andNoMore() {
+    void take_afterAPause_allowsOnlyAShortBurst() {
         pass(100 * SECOND);
 
         assertThat(taken(100)).isBetween(500L, 600L);
@@ -54,7 +54,7 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void overTime_theRate() {
+    void take_overTime_keepsTheRate() {
         long all = taken(70);
         for (int i = 0; i < 1_000; i++) {
             runtime.advance(SECOND / 100);
@@ -64,7 +64,7 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void sliceAboveTheRate_isGiven_andPaidForByThoseAfterIt() {
+    void oversizedSlice_isGranted_andDelaysLaterOnes() {
         assertThat(limiter.take(50_000)).isTrue();
         pass(3 * SECOND);
         assertThat(limiter.take(1)).isFalse();
@@ -73,7 +73,7 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void whatTurnedOutLarger_isPaidForAfterwards() {
+    void underestimatedSlice_delaysLaterOnes() {
         assertThat(limiter.take(1)).isTrue();
         limiter.pay(50_000);
         pass(4 * SECOND);
@@ -83,7 +83,7 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void whoWaits_comesOneAfterTheOther_soonAfterItIsPaidFor() {
+    void waitingCallers_getConsecutiveTurns() {
         assertThat(limiter.take(2_000)).isTrue();
         // Beyond the burst, the first slice takes 150 ms and each further 500 bytes 50 ms.
         assertThat(limiter.turnNanos(500)).isCloseTo(SECOND * 3 / 20, within(SECOND / 100));
@@ -94,7 +94,7 @@ class BackgroundRateLimiterTest {
     /** If a slice had to be paid in advance, unused rate beyond a burst would be lost. */
     @ParameterizedTest
     @ValueSource(longs = {200, 600, 1_500, 2_500, 2_750, 6_000, 20_000})
-    void whoComesWhenItIsItsTurn_getsTheWholeRate(long bytes) {
+    void callerThatWaitsItsTurn_getsTheFullRate(long bytes) {
         long start = runtime.nanoTime();
         long all = 0;
         while (runtime.nanoTime() - start < 100 * SECOND) {
@@ -108,14 +108,14 @@ class BackgroundRateLimiterTest {
     }
 
     @Test
-    void whoWaits_doesNotWaitLongForAShareThatMayHaveGrown() {
+    void wait_afterALargeSlice_isCapped() {
         assertThat(limiter.take(1_000_000)).isTrue();
         assertThat(limiter.turnNanos(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
         assertThat(limiter.turnNanos(1_000)).isEqualTo(BackgroundRateLimiter.WAIT_MAX_NANOS);
     }
 
     @Test
-    void whoWaitsForNobody_asksAgainSoon() {
+    void wait_withoutAQueue_isTheMinimum() {
         pass(SECOND);
         assertThat(limiter.turnNanos(1)).isEqualTo(BackgroundRateLimiter.WAIT_MIN_NANOS);
     }

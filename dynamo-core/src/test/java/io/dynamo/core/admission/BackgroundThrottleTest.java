@@ -25,7 +25,7 @@ class BackgroundThrottleTest {
     private final BackgroundThrottle throttle =
             new BackgroundThrottle(runtime, stats, 50 * MILLI, () -> new FakeRoutingTable(owners, 3, other));
 
-    /** A step of half a second with background work, so many requests and their latency. */
+    /** Runs half a second of background work, with the given number of requests and their latency. */
     private double busy(int requests, long nanos) {
         runtime.advance(SECOND / 2);
         for (int i = 0; i < requests; i++) {
@@ -48,7 +48,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void workBegins_low_andGrowsStepByStep() {
+    void share_startsLow_andGrowsInSteps() {
         quiet(MILLI);
         assertThat(throttle.share()).isEqualTo(BackgroundThrottle.BEGIN);
         assertThat(busy(1_000, MILLI)).isEqualTo(BackgroundThrottle.BEGIN * 1.5);
@@ -60,7 +60,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void requestsThatTakeTooLong_halfOfItEachTime_butNeverNothing() {
+    void slowRequests_halveTheShare_downToTheMinimum() {
         wholeShare();
         assertThat(busy(1_000, 60 * MILLI)).as("once may be chance").isEqualTo(1);
         assertThat(busy(1_000, 60 * MILLI)).isEqualTo(0.5);
@@ -73,7 +73,7 @@ class BackgroundThrottleTest {
 
     /** For example a pause of the whole process. */
     @Test
-    void requestsThatTakeTooLongInOneStep_itOnlyWaits() {
+    void slowRequests_inOneStepOnly_leaveTheShareUnchanged() {
         quiet(MILLI);
         double share = throttle.share();
         for (int i = 0; i < 5; i++) {
@@ -90,7 +90,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void moreThanOneInAHundred_isTooMany() {
+    void slowRequests_aboveOnePercent_lowerTheShare() {
         wholeShare();
         slow(10);
         assertThat(busy(990, MILLI)).isEqualTo(1);
@@ -103,7 +103,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void whereItWasTooMuch_itGrowsSlowly_andBeyondThatAsBefore() {
+    void share_nearTheLastOverload_growsSlowly() {
         quiet(MILLI);
         busy(1_000, MILLI);
         double tooMuch = busy(1_000, MILLI);
@@ -122,7 +122,7 @@ class BackgroundThrottleTest {
 
     /** 3 slow requests of 200 may be chance; 11 are too many even of 1,000. */
     @Test
-    void fewRequests_aStepIsMadeWhenThereAreEnough_orTwoSecondsHavePassed() {
+    void step_withFewRequests_lastsUpToTwoSeconds() {
         wholeShare();
         slow(11);
         busy(100, MILLI);
@@ -147,7 +147,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void noRequests_nobodyIsDisturbed_itDoubles() {
+    void share_withAlmostNoRequests_doubles() {
         wholeShare();
         for (int i = 0; i < 5; i++) {
             busy(1_000, 60 * MILLI);
@@ -157,7 +157,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void thirtyPercentLongerThanWithoutIt_isTooLong() {
+    void latency_thirtyPercentAboveTheBaseline_lowersTheShare() {
         quiet(10 * MILLI);
         assertThat(busy(1_000, 12 * MILLI)).isEqualTo(BackgroundThrottle.BEGIN * 1.5);
         assertThat(busy(1_000, 14 * MILLI)).isEqualTo(BackgroundThrottle.BEGIN * 1.5);
@@ -165,7 +165,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void fasterBesideWorkThanInQuiet_isLearntStepByStep() {
+    void baseline_afterFasterRequests_fallsGradually() {
         quiet(40 * MILLI);
         busy(1_000, 5 * MILLI);
         assertThat(throttle.figures().baselineNanos()).as("one step").isBetween(34 * MILLI, 38 * MILLI);
@@ -175,9 +175,12 @@ class BackgroundThrottleTest {
         assertThat(throttle.figures().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
     }
 
-    /** One node answers at once. With a second one, requests wait for that, and not for the copying. */
+    /**
+     * A single node answers at once. With a second owner, requests are slower because of replication, not because of
+     * the copying.
+     */
     @Test
-    void slowerWithOtherOwners_isNotTheFaultOfTheWork() {
+    void baseline_afterOwnersChange_isMeasuredAgain() {
         quiet(MILLI / 20);
         busy(1_000, MILLI / 20);
         owners = 2;
@@ -190,7 +193,7 @@ class BackgroundThrottleTest {
 
     /** A burst of writes is not the baseline. */
     @Test
-    void burstInAPause_doesNotPassForQuiet() {
+    void baseline_ignoresABurst() {
         runtime.advance(10 * SECOND);
         throttle.told();
         for (int step = 0; step < 7; step++) {
@@ -205,7 +208,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void slowerForGood_itIsQuietAfterAWhile() {
+    void baseline_afterALastingSlowdown_rises() {
         quiet(5 * MILLI);
         int looks = 0;
         while (busy(1_000, 20 * MILLI) <= BackgroundThrottle.BEGIN) {
@@ -215,14 +218,14 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void muchLongerThanAlmostNothing_isNotNoticed() {
+    void tinyLatency_multiplied_doesNotLowerTheShare() {
         quiet(MILLI / 20);
         assertThat(busy(1_000, MILLI * 9 / 20)).isEqualTo(BackgroundThrottle.BEGIN * 1.5);
     }
 
-    /** The limit is exact: a floor of 1.5 ms once was one of 1.3 ms. */
+    /** The floor is exact, not rounded. */
     @Test
-    void upToHalfAMillisecond_isNeverTooLong() {
+    void latency_upToHalfAMillisecond_isNeverSlow() {
         quiet(MILLI / 10);
         busy(1_000, 480_000);
         assertThat(busy(1_000, 480_000)).isEqualTo(BackgroundThrottle.BEGIN * 1.5 * 1.5);
@@ -232,7 +235,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void askedTwiceInAMoment_looksOnce() {
+    void share_readTwiceInOneStep_isAdjustedOnce() {
         wholeShare();
         busy(1_000, 60 * MILLI);
         busy(1_000, 60 * MILLI);
@@ -243,7 +246,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void figures_tellWhatItGoesBy() {
+    void figures_showShareBaselineAndP99() {
         quiet(5 * MILLI);
         busy(1_000, 15 * MILLI);
         busy(1_000, 15 * MILLI);
@@ -253,7 +256,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void requestsOfAnotherMemberThatTakeTooLong_ruleHereToo() {
+    void lowerShareOfAnotherMember_appliesHereToo() {
         wholeShare();
         other.background = new Handshake.Background(1.0 / 128, false);
         assertThat(throttle.share()).isEqualTo(1.0 / 128);
@@ -266,7 +269,7 @@ class BackgroundThrottleTest {
 
     /** If a node repeated the shares of others, no share could ever grow again. */
     @Test
-    void told_isOfItsOwnRequestsOnly() {
+    void reportedShare_dependsOnLocalRequestsOnly() {
         wholeShare();
         other.background = new Handshake.Background(1.0 / 128, false);
         assertThat(throttle.told()).isEqualTo(new Handshake.Background(1, true));
@@ -275,14 +278,14 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void whoHasFewRequests_hasNothingAgainstOthersWork() {
+    void nodeWithFewRequests_doesNotThrottleOthers() {
         busy(0, 0);
         assertThat(throttle.share()).isLessThan(1);
         assertThat(throttle.told()).isEqualTo(new Handshake.Background(1, true));
     }
 
     @Test
-    void whoDoesNotWork_looksAsLongAsAnotherDoes() {
+    void idleNode_measuresWhileAnotherMemberWorks() {
         quiet(MILLI);
         runtime.advance(10 * SECOND);
         assertThat(throttle.told()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN, false));
@@ -299,7 +302,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void p99_isTheRealOneOrAtMostASixteenthMore() {
+    void p99_isAtMostASixteenthTooHigh() {
         Random random = new Random(7);
         for (int run = 0; run < 1_000; run++) {
             LatencyHistogram latencyHistogram = new LatencyHistogram();
@@ -317,7 +320,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void slices_areAsDearAsTheShareIsSmall() {
+    void sliceCost_isInverseToTheShare() {
         wholeShare();
         busy(1_000, 60 * MILLI);
         BackgroundRateLimiter limiter =
@@ -333,7 +336,7 @@ class BackgroundThrottleTest {
     }
 
     @Test
-    void slices_whatWasTakenAtALowShare_isPaidForAtTheShareThereIsThen() {
+    void sliceDebt_isPaidAtTheCurrentShare() {
         for (int i = 0; i < 20; i++) {
             busy(1_000, 60 * MILLI);
         }

@@ -23,7 +23,7 @@ class ExchangeResultTest {
         "a record was not acknowledged,        TAKEN,    12, 3, 11, 2, false",
         "no answer to an owner without data,   GIVEN_UP,  0, 0,  0, 0, false"
     })
-    void confirmation_afterACopy(
+    void confirmation_afterACopy_dependsOnCountsAndRoots(
             String name, State state, long records, long root, long theirRecords, long theirRoot, boolean expected) {
         ExchangeResult result = result(state, summary(records, root), summary(theirRecords, theirRoot));
         assertThat(result.isConfirmed(COPY)).as(name).isEqualTo(expected);

@@ -112,7 +112,7 @@ class PartitionTreesTest {
     }
 
     @Test
-    void readyTree_followsCommitsThatFinish_notThoseThatAreStaged() {
+    void readyTree_ignoresStagedWrites_untilCommitted() {
         build(ALL);
         put(1, StoredRecord.NONE, write(1));
         put(2, StoredRecord.NONE, write(2));
@@ -128,7 +128,7 @@ class PartitionTreesTest {
     }
 
     @Test
-    void severalChangesOfAKeyInOneCommit_areOne() {
+    void severalChangesOfAKeyInOneCommit_countOnce() {
         build(ALL);
         CommitBatch batch = staged(1, StoredRecord.NONE, write(1));
         trees.staged(key(1), write(1), write(2), true, batch);
@@ -139,7 +139,7 @@ class PartitionTreesTest {
     }
 
     @Test
-    void recordThatIsGone_hasNoDigest() {
+    void deletedRecord_hasNoDigest() {
         build(ALL);
         put(1, StoredRecord.NONE, write(1));
 
@@ -191,7 +191,7 @@ class PartitionTreesTest {
     }
 
     @Test
-    void afterAFailedCommit_theTreesAreBuiltAnew() {
+    void failedCommit_rebuildsTheTrees() {
         build(ALL);
         put(1, StoredRecord.NONE, write(1));
         CommitBatch lost = staged(1, write(1), write(2));
@@ -227,7 +227,7 @@ class PartitionTreesTest {
     }
 
     @Test
-    void pages_listARange_inTheOrderOfTheTree() {
+    void pages_listARangeInTreeOrder() {
         for (int i = 0; i < 150; i++) {
             put(i, StoredRecord.NONE, write(i + 1));
         }

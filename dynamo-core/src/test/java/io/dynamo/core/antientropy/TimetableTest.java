@@ -12,7 +12,7 @@ class TimetableTest {
     private final Timetable timetable = new Timetable();
 
     @Test
-    void due_amongManyThatAreDue_looksAtTheEarliestOnly() {
+    void due_manyPairsDue_checksOnlyTheEarliest() {
         for (int partition = 0; partition < 1_000; partition++) {
             timetable.put(new Pair(partition, "b"), 1_000 - partition);
         }
@@ -34,7 +34,7 @@ class TimetableTest {
     }
 
     @Test
-    void put_replacesTheTimeOfThatPair_alsoWhenTheClockWrapsAround() {
+    void put_replacesTheTimeOfAPair_evenIfTheClockWraps() {
         timetable.put(new Pair(0, "b"), Long.MAX_VALUE - 1);
         timetable.put(new Pair(1, "b"), Long.MAX_VALUE - 1);
         timetable.put(new Pair(0, "b"), Long.MIN_VALUE + 1);

@@ -36,7 +36,7 @@ class ClusterStatesPropertyTest {
         assertThat(ClusterStateCodec.encode(one)).isEqualTo(ClusterStateCodec.encode(other));
     }
 
-    /** Different histories are often equally long. */
+    /** Different histories often have the same length. */
     private static ClusterState any(RandomGenerator random) {
         ClusterState state = ClusterState.first(List.of(member("a"), member("b"), member("c")), 16, 3);
         for (int steps = random.nextInt(5); steps > 0; steps--) {

@@ -112,7 +112,7 @@ class MessageCodecTest {
             0,
             null);
 
-    /** One of each, and of each branch in it. */
+    /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
         ReplicaAnswer answer =
                 new ReplicaAnswer("b", ReplicaAnswer.Status.NO_ANSWER, Duration.ofMillis(12), "too slow");
@@ -387,7 +387,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void fieldOfAMessage_isFoundWhereItLies_andCopiedIfItIsInPieces() {
+    void bytesField_isCopiedOnlyIfFragmented() {
         byte[] message = {9, 1, 2, 3, 9};
         Slice whole = ZeroCopyBytes.of(Fields.wrap(new Slice(message, 1, 3)));
         ByteString pieces = Fields.wrap(new byte[200]).concat(Fields.wrap(new byte[300]));
@@ -399,7 +399,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void everyMessage_comesBackAsItWas() {
+    void everyMessage_roundTrips() {
         for (Message message : samples()) {
             Envelope back = MessageCodec.decode(bytes(message));
             assertThat(back.from()).isEqualTo("a");
@@ -417,7 +417,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void everyMessage_hasTheBytesItEverHad() throws IOException {
+    void everyMessage_matchesItsGoldenBytes() throws IOException {
         Map<String, String> now = new TreeMap<>();
         int number = 0;
         for (Message message : samples()) {
@@ -435,7 +435,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void hintForMoreNodesThanAnyKeyHas_isRefused() {
+    void hintWithTooManyTargets_isRefused() {
         List<String> many = IntStream.range(0, 51).mapToObj(i -> "n" + i).toList();
 
         byte[] bytes = bytes(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, many));
@@ -446,7 +446,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void damagedBytes_areRefusedOrAreAnotherMessage_andNothingElseIsThrown() {
+    void damagedBytes_areRefusedOrDecodeToAnotherMessage() {
         Random random = new Random(7);
         for (Message message : samples()) {
             byte[] whole = bytes(message);

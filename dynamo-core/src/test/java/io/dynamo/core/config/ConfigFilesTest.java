@@ -139,7 +139,7 @@ final class ConfigFilesTest {
     }
 
     @Test
-    void parse_keysBesideDynamo_areRefusedWithEverythingElse() throws IOException {
+    void parse_keysOutsideDynamo_areReportedWithOtherProblems() throws IOException {
         Path file = write(
                 "dynamo.conf",
                 "akka { loglevel = x, password = y }\n"
@@ -163,7 +163,7 @@ final class ConfigFilesTest {
     }
 
     @Test
-    void parse_rootThatIsNoObject_isRefused() throws IOException {
+    void parse_rootNotAnObject_isRefused() throws IOException {
         Path file = write("dynamo.conf", "dynamo = 3");
 
         assertThat(SettingsReader.read(ConfigFiles.parse(file)).problems())

@@ -18,12 +18,12 @@ final class ReferenceTest {
     private static final Path MARKDOWN = Path.of("../docs/configuration.md");
 
     @Test
-    void referenceFile_isWhatTheSchemaSays() throws IOException {
+    void referenceFile_matchesTheSchema() throws IOException {
         assertSame(HOCON, ReferenceText.hocon());
     }
 
     @Test
-    void documentation_isWhatTheSchemaSays() throws IOException {
+    void documentation_matchesTheSchema() throws IOException {
         assertSame(MARKDOWN, ReferenceText.markdown());
     }
 
@@ -33,7 +33,7 @@ final class ReferenceTest {
     }
 
     @Test
-    void referenceFile_readAsConfiguration_meansTheSameAsNone() {
+    void referenceFile_asConfiguration_equalsTheDefaults() {
         LoadedConfig reference = SettingsReader.read(ConfigFiles.parse(HOCON));
 
         assertThat(reference.problems()).isEmpty();

@@ -43,7 +43,7 @@ final class RefusedSettingsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("refused")
-    void read_refusedSetting_isTheOneProblem(String name, String dynamo, String problem) throws IOException {
+    void read_wrongSetting_reportsExactlyOneProblem(String name, String dynamo, String problem) throws IOException {
         assertThat(problems(dynamo)).as(name).containsExactly(problem);
     }
 
@@ -70,7 +70,7 @@ final class RefusedSettingsTest {
     }
 
     @Test
-    void read_systemPropertyLaidOver_showsAsItsOrigin() {
+    void read_overridingSystemProperty_isNamedAsTheOrigin() {
         System.setProperty("dynamo.quorum.r", "7");
         try {
             DynamoConfig config = DynamoConfig.of(Map.of("quorum.r", "1")).withSystemProperties();

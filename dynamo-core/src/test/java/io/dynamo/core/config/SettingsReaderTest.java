@@ -78,7 +78,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_engineWithADisk_keepsMoreForOthers() throws IOException {
+    void read_engineWithADisk_hasALargerHintLimit() throws IOException {
         NodeSettings onDisk = parse(THREE + "\nstorage.engine = rocksdb").require(List.of());
         NodeSettings given = parse(THREE + "\nhints.bytes = 0B").require(List.of());
 
@@ -132,7 +132,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_profile_holdsOnlyWhatItSays() throws IOException {
+    void read_profile_holdsOnlyItsOwnOptions() throws IOException {
         NodeSettings node =
                 parse(THREE + "profiles.careful { r = 3, w = 3, timeout = 2s }").require(List.of());
 
@@ -150,7 +150,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_singleMember_listensWhereTheTransportIsTold() throws IOException {
+    void read_singleMember_usesTheAddressOfTheTransport() throws IOException {
         LoadedConfig read = parse("node.id = x\ntransport { type = grpc, grpc { host = h, port = 7101 } }");
 
         assertThat(read.require(List.of()).cluster().members())
@@ -172,7 +172,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_subtreeOfTheChosenPlugin_isJudgedByThePlugin() throws IOException {
+    void read_subtreeOfTheChosenPlugin_isValidatedByThePlugin() throws IOException {
         LoadedConfig read = parse("storage { engine = rocksdb, rocksdb { path = p, pth = q } }");
 
         read.storage().config().text("path", null);
@@ -185,7 +185,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_pluginThatMissesASetting_saysWhereItsSectionOrItsChoiceIs() throws IOException {
+    void read_missingPluginSetting_namesWhereThePluginIsConfigured() throws IOException {
         LoadedConfig none = parse("storage.engine = rocksdb");
         LoadedConfig some = parse("storage { engine = rocksdb\n rocksdb.block-cache = 1MiB }");
 
@@ -212,7 +212,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void notFound_pluginWithoutItsJar_namesOriginAndWhatThereIs() throws IOException {
+    void notFound_pluginWithoutItsJar_namesOriginAndAlternatives() throws IOException {
         LoadedConfig read = parse("storage.engine = rocksdb");
 
         assertThat(read.storage().notFound(List.of("memory")))
@@ -221,7 +221,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void require_problemsOfPlugins_areListedWithOurs() throws IOException {
+    void require_pluginProblems_areListedWithCoreProblems() throws IOException {
         LoadedConfig read = parse("quorum.n = 0");
 
         assertThatThrownBy(() -> read.require(List.of("the plug-in's")))
@@ -301,7 +301,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_clockTruncation_isOffUnlessAskedFor() throws IOException {
+    void read_clockTruncation_isOffByDefault() throws IOException {
         NodeSettings node = parse("""
             stores.bounded.clock-truncation = 10
             stores.open.clock-truncation = off

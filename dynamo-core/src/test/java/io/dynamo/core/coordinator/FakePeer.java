@@ -18,7 +18,7 @@ public final class FakePeer implements Peer {
     int replies;
     int suspicions;
     boolean isLinked = true;
-    /** The link seems to work, and the transport refuses messages all the same: the node has just died. */
+    /** The link seems to work, but the transport refuses messages: the node has just died. */
     boolean isGone;
 
     int copy;

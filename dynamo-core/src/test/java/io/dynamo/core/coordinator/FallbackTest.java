@@ -43,8 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A fallback coordinates writes while it believes the owners of the key down, and stores them as a hint for all owners
- * (Dynamo §4.6).
+ * A fallback coordinates writes while the owners of the key seem down, and stores them as a hint for all owners (Dynamo
+ * §4.6).
  */
 class FallbackTest {
 
@@ -75,7 +75,7 @@ class FallbackTest {
         RoutingTable routing = new RoutingTable() {
             @Override
             public long digest() {
-                // Two placements are never alike.
+                // Different lists get different digests.
                 return Arrays.toString(list).hashCode();
             }
 
@@ -125,7 +125,7 @@ class FallbackTest {
     }
 
     @Test
-    void newOwners_getTheHintsForTheEarlierOnes() {
+    void newOwners_getTheHintsOfFormerOwners() {
         mint();
         VersionSet written = replica.peek(KEY);
 
@@ -141,7 +141,7 @@ class FallbackTest {
     }
 
     @Test
-    void nodeThatBecomesAnOwner_takesItsHintsAsItsOwn() {
+    void fallbackThatBecomesAnOwner_mergesItsHints() {
         mint();
         VersionSet written = replica.peek(KEY);
 
@@ -214,7 +214,7 @@ class FallbackTest {
     }
 
     @Test
-    void hintThatGrewSinceItWasSent_staysForItsTargets() {
+    void hintChangedDuringDelivery_isKept() {
         mint();
         VersionSet sent = replica.peek(KEY);
         mint();
@@ -228,7 +228,7 @@ class FallbackTest {
 
     /** The owners do not know the ids of writes that only a fallback has seen. */
     @Test
-    void writeThatAFallbackHasReplaced_doesNotComeBackAsARepeat() {
+    void writeReplacedOnAFallback_isNotResurrectedByARetry() {
         CoordinatedWrite first =
                 put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         CausalContext seen = CausalContext.EMPTY.with(first.dot());
@@ -271,7 +271,7 @@ class FallbackTest {
     }
 
     @Test
-    void retryAfterHandoff_ifNoOwnerKnowsTheWrite_mintsAnewAndOnce() {
+    void retryAfterHandoff_unknownToAllOwners_mintsOnce() {
         CoordinatedWrite first =
                 put(command(1, CausalContext.EMPTY, Attempt.FIRST)).join();
         handOver();
@@ -283,7 +283,7 @@ class FallbackTest {
         assertThat(replica.peek(KEY).versions()).hasSize(1);
     }
 
-    /** What it has only read would be handed over as if it had been written here (traps T21). */
+    /** Otherwise data that the fallback only read would be handed off as if it had been written here (traps T21). */
     @Test
     void readBeforeMinting_doesNotBecomeAHint() {
         mint();
@@ -306,7 +306,7 @@ class FallbackTest {
     }
 
     @Test
-    void atTheCap_nothingIsMinted_andTheCallerIsTold() {
+    void write_atTheHintLimit_isRefusedBeforeMinting() {
         open(10);
         List.of(a, b, e).forEach(peer -> peer.isLinked = false);
 

@@ -76,7 +76,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void acknowledgementOfACopyThatIsLost_doesNotCount() {
+    void acknowledgement_ofALostCopy_doesNotCount() {
         CompletableFuture<CoordinatedWrite> result = put(new WritePlan(3, 0, 0, SECOND, false));
         acknowledge(b);
         b.copy++;
@@ -89,7 +89,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void acknowledgementOfACopyThatIsLost_andComesLate_doesNotCount() {
+    void lateAcknowledgement_ofALostCopy_doesNotCount() {
         CompletableFuture<CoordinatedWrite> result = put();
         b.copy++;
 
@@ -156,7 +156,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void suspectedReplica_isAskedLast_andAskedAllTheSame() {
+    void suspectedReplica_isStillAsked_butLast() {
         b.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
         assertThat(b.received).isEmpty();
@@ -171,7 +171,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void allOthersSuspected_writeIsSentToThem() {
+    void allOthersSuspected_writeIsStillSent() {
         b.isSuspected = true;
         c.isSuspected = true;
         CompletableFuture<CoordinatedWrite> result = put();
@@ -180,7 +180,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void suspectedCoordinator_isPassedOver_unlessAllAre() {
+    void suspectedCoordinator_isSkipped_unlessAllAreSuspected() {
         routing = list(1, b, c, d, self);
         b.isSuspected = true;
         put();
@@ -203,7 +203,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void everyQuestionIsNoted_andEveryAnswer_howeverLate() {
+    void failureDetector_seesEveryRequestAndLateAnswer() {
         put();
         assertThat(List.of(b.asked, c.asked)).containsExactly(1, 1);
         runtime.advance(SECOND / 4);
@@ -216,7 +216,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void listLongerThanN_firstNodesMarkedDown_nextOnesAreUsedAndReceiptSaysHinted() {
+    void longList_ownersDown_fallbacksAreUsedAndReceiptSaysHinted() {
         routing = list(1, self, b, c, d, e);
         b.isSuspected = true;
         c.isSuspected = true;
@@ -232,7 +232,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void listLongerThanN_primariesAsked_fallbacksDoNotCountForThem() {
+    void longList_primaryQuorum_doesNotCountFallbacks() {
         routing = list(1, self, b, c, d, e);
         b.isSuspected = true;
         c.isSuspected = true;
@@ -249,7 +249,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void listLongerThanN_thisNodeIsAFallbackAndReadsOne_itsNotFoundIsNoAnswer() {
+    void longList_readOfOneOnAFallback_ignoresTheLocalNotFound() {
         routing = list(1, b, c, d, self);
         b.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(new ReadPlan(1, 0, false, SECOND, false));
@@ -263,7 +263,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void listLongerThanN_fallbackThatNeverHeardOfTheKey_doesNotOutvoteAPrimary() {
+    void longList_notFoundOfAFallback_doesNotOutvoteAnOwner() {
         routing = list(1, b, c, d, e, self);
         b.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
@@ -284,9 +284,9 @@ class QuorumRequestTest {
         assertThat(result.join().set()).isEqualTo(known);
     }
 
-    /** So that two of three owners have it, and the next read finds it, although one of them is down. */
+    /** Two of three owners then have the write, so the next read finds it even with one owner down. */
     @Test
-    void fallbackAnswersFirst_writeWaitsForTheOwnerThatIsUp_butNotForLong() {
+    void fallbackAnswersFirst_writeWaitsBrieflyForALiveOwner() {
         routing = list(3, self, b, c, d);
         c.isSuspected = true;
         CompletableFuture<CoordinatedWrite> first = put(WRITE);
@@ -303,8 +303,8 @@ class QuorumRequestTest {
     }
 
     /**
-     * Traps T3, kv679: a fallback's hint is its record of the key. Once that is delivered and forgotten, the same run
-     * of the node counts from the beginning, and only another actor keeps the new dots from being the old ones.
+     * Traps T3, kv679: a fallback's hint is its record of the key. Once the hint is delivered and deleted, the same
+     * incarnation counts from the beginning, and only a new actor keeps the dots unique.
      */
     @Test
     void fallbackThatForgotAKey_neverReusesADot() {
@@ -314,7 +314,7 @@ class QuorumRequestTest {
         VersionSet primary = VersionSet.EMPTY;
         CausalContext seen = CausalContext.EMPTY;
         for (int round = 0; round < 4; round++) {
-            // Blind ones and such as have seen the write before, in turn.
+            // Alternates between blind writes and writes that have seen the previous one.
             CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
             WriteCommand command = command(round, round % 2 == 0 ? null : seen);
             lane.execute(() -> coordinator.putForwarded(STORE, KEY, command, WRITE, result));
@@ -349,7 +349,7 @@ class QuorumRequestTest {
     }
 
     @Test
-    void forwardedWrite_atANodeThatIsNotInTheList_isNeitherMintedNorForwardedAgain() {
+    void forwardedWrite_outsideThePreferenceList_isNeitherMintedNorForwarded() {
         routing = list(1, b, c, d);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         boolean[] isTaken = {true};
@@ -364,11 +364,11 @@ class QuorumRequestTest {
     }
 
     @Test
-    void readOfThisNodeAlone_thatWaits_isFoundByTheClock() {
+    void localRead_waitingForACommit_isTrackedUntilItEnds() {
         routing = new FakeRoutingTable(1, 1, self);
         CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         CompletableFuture<CoordinatedWrite> written = new CompletableFuture<>();
-        // In one drain: what was put is not yet committed when it is read.
+        // Both run in one drain, so the write is not yet committed when it is read.
         lane.execute(() -> {
             coordinator.put(STORE, KEY, command(), new WritePlan(1, 0, 0, SECOND, false), written);
             coordinator.get(STORE, KEY, new ReadPlan(1, 0, false, SECOND, false), result);

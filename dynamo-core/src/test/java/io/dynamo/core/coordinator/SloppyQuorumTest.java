@@ -59,7 +59,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void ownerSuspected_fallbackKeepsItForIt() {
+    void suspectedOwner_fallbackStoresAHint() {
         b.isSuspected = true;
         CompletableFuture<CoordinatedWrite> result = put(plan(3, 0));
         assertThat(b.received).isEmpty();
@@ -72,14 +72,14 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void ownerThatHasJustDied_fallbackKeepsItForThatOneAlone() {
+    void ownerThatJustDied_isTheOnlyTargetOfTheHint() {
         b.isGone = true;
         put(plan(3, 0));
         assertThat(hintFor(d)).as("c is about to answer").containsExactly("b");
     }
 
     @Test
-    void silentOwner_spareIsAskedAfterAQuarterOfTheTime() {
+    void silentOwner_fallbackIsAskedAfterAQuarterOfTheTimeout() {
         put(plan(3, 0));
         acknowledge(c);
         runtime.advance(SECOND / 4 - 2);
@@ -92,14 +92,14 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void silentOwners_eachFallbackKeepsItForAllOfThem() {
+    void silentOwners_areAllTargetsOfEachHint() {
         put(plan(3, 0));
         runtime.advance(SECOND / 4);
         assertThat(hintFor(d)).containsExactly("b", "c");
         assertThat(hintFor(e)).containsExactly("b", "c");
     }
 
-    /** Traps T15: the fallback hands its copy to that very owner, and lets it go. */
+    /** Traps T15: the fallback hands its copy to that same owner, and deletes it. */
     @Test
     void lateOwnerAndItsFallback_countOnce() {
         c.isLinked = false;
@@ -180,7 +180,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void refusedHint_goesToTheNext() {
+    void refusedHint_goesToTheNextFallback() {
         b.isSuspected = true;
         CompletableFuture<CoordinatedWrite> result = put(plan(3, 0));
         long request = d.lastId;
@@ -192,7 +192,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void ownersThatCannotBeReached_areNotMadeUpForBeforeMinting() {
+    void unreachableOwners_fallbacksCountForWButNotForPw() {
         b.isLinked = false;
         c.isLinked = false;
         CompletableFuture<CoordinatedWrite> refused = put(plan(1, 2));
@@ -203,7 +203,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void allOwnersDown_thisNodeIsTheFallbackForAll() {
+    void allOwnersDown_coordinatorIsTheFallbackForAll() {
         routing = list(1, b, c, d, self, e);
         List.of(b, c, d).forEach(peer -> peer.isLinked = false);
         assertThat(put(plan(1, 0))).isCompleted();
@@ -216,7 +216,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void nodeInTheList_takesWhatIsForwardedToIt_whateverItBelievesOfTheOwners() {
+    void fallback_acceptsAForwardedWrite_evenIfOwnersSeemUp() {
         routing = list(1, b, c, d, e, self);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         lane.execute(() -> assertThat(coordinator.putForwarded(STORE, KEY, command(), plan(2, 0), result))
@@ -228,7 +228,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void silentCoordinators_thisNodeIsTheLast_andReadsBeforeItMints() {
+    void silentCoordinators_forwarderReadsAndThenMints() {
         routing = list(1, b, c, d, self, e);
         put(plan(1, 0));
         assertThat(b.received).hasSize(1);
@@ -240,7 +240,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void fallbackWithARead_asksAnOwner() {
+    void readOnAFallback_asksAnOwner() {
         routing = list(1, b, c, d, self, e);
         b.isSuspected = true;
         get(new ReadPlan(1, 0, false, SECOND, false));
@@ -248,7 +248,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void notFoundOfFallbacks_waitsForOwnersThatAreSuspected() {
+    void notFoundOfFallbacks_waitsForSuspectedOwners() {
         b.isSuspected = true;
         c.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);
@@ -261,7 +261,7 @@ class SloppyQuorumTest {
     }
 
     @Test
-    void notFoundOfFallbacks_isNoAnswerWhereAnOwnerFailed() {
+    void notFoundOfFallbacks_doesNotCountIfAnOwnerFailed() {
         b.isSuspected = true;
         c.isSuspected = true;
         CompletableFuture<CoordinatedRead> result = get(READ);

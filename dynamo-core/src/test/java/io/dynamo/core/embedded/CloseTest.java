@@ -82,7 +82,7 @@ class CloseTest {
     }
 
     @Test
-    void close_withOperationsUnderWay_answersEachOfThem() {
+    void close_withOperationsInFlight_completesThemAll() {
         DynamoNode node = DynamoNode.open(DynamoConfig.empty());
         Store<String> store = store(node);
         List<CompletableFuture<Optional<String>>> updates = new ArrayList<>();

@@ -49,7 +49,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void local_portThatIsNoNumber_isLeftToTheConfigurationToRefuse() {
+    void local_nonNumericPort_isRefusedByTheConfiguration() {
         DynamoConfig config = DynamoConfig.empty()
                 .with("transport.type", "nonesuch")
                 .with("transport.nonesuch.port", "x")

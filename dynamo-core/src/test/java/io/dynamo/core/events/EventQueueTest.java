@@ -15,13 +15,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Slow listeners, many of them, and none. */
+/** Tests the event queue with a slow listener and with none. */
 class EventQueueTest {
 
     private static final int MORE = 100;
 
     @Test
-    void slowListener_losesEvents_isToldHowMany_andNeverDelaysTheTeller() throws InterruptedException {
+    void slowListener_getsACountOfDroppedEvents_andNeverBlocksTheNode() throws InterruptedException {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             EventSink sink = new EventSink("a", runtime);
             List<NodeEvent> told = new CopyOnWriteArrayList<>();
@@ -44,7 +44,7 @@ class EventQueueTest {
             }
             assertThat(told).as("the listener still has its first event").hasSize(1);
             goOn.countDown();
-            // Told until one is taken: how soon there is room is up to the listener's thread.
+            // Emit until an event is accepted: the listener's thread decides when there is room again.
             while (!last.await(1, TimeUnit.MILLISECONDS)) {
                 tell(sink, -1);
             }
@@ -72,7 +72,7 @@ class EventQueueTest {
     }
 
     @Test
-    void nobodyListens_askingAllocatesNothing() {
+    void noListeners_checkAllocatesNothing() {
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             EventSink sink = new EventSink("a", runtime);
             sink.subscribe(RecoveryChanged.class, event -> {});

@@ -93,7 +93,7 @@ class HintCountersTest {
     }
 
     @Test
-    void hintsThatChangeBeforeTheRecountReachesThem_areCountedOnce() {
+    void hintsChangedDuringTheRecount_areCountedOnce() {
         leaveByAnEarlierRun();
         int slices = 0;
         boolean more = true;
@@ -120,7 +120,7 @@ class HintCountersTest {
 
     /** A node that leaves the cluster waits for all its hints. */
     @Test
-    void hintsThatAreNotCountedYet_areNotForgotten() {
+    void uncountedHints_areAssumedToExist() {
         assertThat(all.mayHaveAny()).isFalse();
         leaveByAnEarlierRun();
         assertThat(all.figures().count()).isZero();

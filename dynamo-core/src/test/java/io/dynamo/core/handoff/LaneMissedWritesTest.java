@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Missed writes are counted for each owner, within a limit of memory. */
+/** Missed writes are counted for each owner, within a memory limit. */
 class LaneMissedWritesTest {
 
     private final MissedWrites all = new MissedWrites(1 << 10);
@@ -19,7 +19,7 @@ class LaneMissedWritesTest {
     }
 
     @Test
-    void writeMissedByTwoOwners_isOneEntry_removedWithTheSecond() {
+    void writeMissedByTwoOwners_isOneEntry_untilBothHaveIt() {
         lane.add(key(1), List.of("c"));
         lane.add(key(1), List.of("b", "c"));
         assertThat(lane.count()).isEqualTo(1);
@@ -74,7 +74,7 @@ class LaneMissedWritesTest {
     }
 
     @Test
-    void callback_runs_whenTheListIsNotEmptyAnyMore() {
+    void callback_runsWhenTheListBecomesNonEmpty() {
         List<String> told = new ArrayList<>();
         lane.whenNotEmpty(() -> told.add("first"));
         lane.add(key(1), List.of("b"));

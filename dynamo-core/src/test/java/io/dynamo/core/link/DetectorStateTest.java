@@ -50,7 +50,7 @@ class DetectorStateTest {
     }
 
     @Test
-    void oldRequest_isNoReasonForSuspicion() {
+    void oldRequest_causesNoSuspicion() {
         ask();
         millis += 600_000;
         rounds(1);
@@ -104,7 +104,7 @@ class DetectorStateTest {
     }
 
     @Test
-    void answerFromBeforeTheSuspicion_isNoSignOfLife() {
+    void answerFromBeforeTheSuspicion_isIgnored() {
         responses.answered();
         ask();
         rounds(5);
@@ -112,7 +112,7 @@ class DetectorStateTest {
     }
 
     @Test
-    void suspicions_becomeLonger_upToTheLongest() {
+    void backoff_growsToItsMaximum() {
         ask();
         rounds(700);
         assertThat(told.subList(0, 7))
@@ -128,7 +128,7 @@ class DetectorStateTest {
     }
 
     @Test
-    void repeatedSuspicion_isLonger_afterAQuietTimeItIsNot() {
+    void backoff_growsWithRepeatedSuspicion_andResetsAfterCalm() {
         ask();
         rounds(5);
         responses.answered();
@@ -155,7 +155,7 @@ class DetectorStateTest {
     }
 
     @Test
-    void lostLink_isToldWhateverElseIs_andTheNextOneIsANewStart() {
+    void lostLink_overridesSuspicion_andANewLinkResetsTheBackoff() {
         ask();
         rounds(5);
         isLinked = false;

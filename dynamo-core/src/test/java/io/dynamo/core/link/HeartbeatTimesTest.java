@@ -10,7 +10,7 @@ class HeartbeatTimesTest {
     private final HeartbeatTimes times = new HeartbeatTimes(LIFETIME);
 
     @Test
-    void frame_isAsOldAsTheHeartbeatThatItsSenderHadHeard() {
+    void frame_isAsOldAsTheHeartbeatItEchoes() {
         times.note(1, 1_000);
         times.note(11, 2_000);
 
@@ -22,7 +22,7 @@ class HeartbeatTimesTest {
     }
 
     @Test
-    void frameOfANodeThatHasHeardNoHeartbeat_isTooOld() {
+    void frame_echoingNoHeartbeat_isTooOld() {
         times.note(1, 0);
 
         assertThat(times.isTooOld(0, 1)).isTrue();
@@ -31,7 +31,7 @@ class HeartbeatTimesTest {
     }
 
     @Test
-    void heartbeatsOfLongAgo_areForgotten_andTooOld() {
+    void frame_echoingAForgottenHeartbeat_isTooOld() {
         for (int round = 0; round < 10_000; round++) {
             times.note(1 + 5L * round, 200L * round);
         }
@@ -44,7 +44,7 @@ class HeartbeatTimesTest {
     }
 
     @Test
-    void heartbeatsThatFollowQuickly_countAsSentWithTheFirstOfThem() {
+    void heartbeatsInQuickSuccession_shareTheTimeOfTheFirst() {
         times.note(1, 0);
         times.note(2, 50);
         times.note(3, 99);
@@ -53,7 +53,7 @@ class HeartbeatTimesTest {
     }
 
     @Test
-    void pause_makesOlderWhatWasOnItsWay() {
+    void pause_agesFramesInFlight() {
         times.note(1, 0);
         times.note(2, 200);
         times.note(3, 10 * LIFETIME);

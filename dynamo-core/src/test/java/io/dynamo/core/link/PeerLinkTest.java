@@ -50,7 +50,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void secondProcess_thatGoesOnBesideTheFirst_isToldOnce() {
+    void secondProcessWithTheSameId_isReportedOnce() {
         link.linked(heartbeat(1, 0), 0);
         int told = 0;
         for (long second = 1; second < 10; second++) {
@@ -61,7 +61,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void restartedMember_isNoSecondProcess() {
+    void restartedMember_isNotReportedAsASecondProcess() {
         link.linked(heartbeat(1, 0), 0);
         link.heard(heartbeat(1, 1), SECOND);
         for (long second = 1; second < 10; second++) {

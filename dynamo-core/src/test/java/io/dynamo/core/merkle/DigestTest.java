@@ -26,13 +26,13 @@ class DigestTest {
     }
 
     @Test
-    void digest_isOfKeyContextAndLiveDots() {
+    void digest_coversKeyContextAndLiveDots() {
         VersionSet one = set(CausalContext.EMPTY, FIRST, 7);
         Digest digest = Digest.of(new byte[] {1}, one);
         assertThat(Digest.of(new byte[] {1}, set(CausalContext.EMPTY, FIRST, 8)))
                 .isEqualTo(digest);
         assertThat(Digest.of(new byte[] {2}, one)).isNotEqualTo(digest);
-        // A replica that dropped a sibling has seen as much, and one that has seen more holds the same values.
+        // A replica that dropped a sibling has the same context; one with a larger context has the same values.
         VersionSet both = one.merge(set(CausalContext.EMPTY, SECOND, 7));
         assertThat(Digest.of(new byte[] {1}, set(both.context(), FIRST, 7)))
                 .isNotEqualTo(digest)
@@ -41,7 +41,7 @@ class DigestTest {
     }
 
     @Test
-    void digest_ofARecord_staysWhatItIs() {
+    void digest_matchesItsGoldenValue() {
         assertThat(HexFormat.of()
                         .formatHex(Digest.of(new byte[] {0, 1, 1, 's', 'k'}, set(CausalContext.EMPTY, FIRST, 7))
                                 .bytes()))
@@ -49,7 +49,7 @@ class DigestTest {
     }
 
     @Test
-    void sum_takesOutWhatItPutIn() {
+    void sum_removeUndoesAdd() {
         Digest one = new Digest(1, 2);
         Digest two = new Digest(-5, 9);
         assertThat(one.xor(two).xor(one)).isEqualTo(two);

@@ -84,7 +84,7 @@ class MerkleTreeTest {
     }
 
     @Test
-    void level_growsAndShrinks_withRoomBetween() {
+    void level_growsAndShrinks_withHysteresis() {
         assertThat(MerkleTree.levelFor(0)).isZero();
         assertThat(MerkleTree.levelFor(64)).isZero();
         assertThat(MerkleTree.levelFor(65)).isEqualTo(1);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Malformed frames and those of strangers are dropped. */
+/** Malformed frames and frames from non-members are dropped. */
 class FrameReceiverTest {
 
     private static final GetReplicaRequest GET = new GetReplicaRequest("notes", new byte[900]);
@@ -21,7 +21,7 @@ class FrameReceiverTest {
             new FrameReceiver("a", id -> id.equals("b"), envelope -> received.add(envelope.message()));
 
     @Test
-    void frameThatNamesAnotherSenderThanItsStream_isDropped() {
+    void frameWithAForgedSender_isDropped() {
         Frame ofB = new MessageFrame(new Envelope("b", 1, 2, 0, 7, 1_000_000, GET));
         receiver.from("shop-client").receive(ofB);
         receiver.from("c").receive(Frame.of(ofB.bytes()));
@@ -32,7 +32,7 @@ class FrameReceiverTest {
     }
 
     @Test
-    void whoIsNoMember_isToldSo() {
+    void frameOfANonMember_getsARefusal() {
         assertThat(receiver.refusal("b")).isEmpty();
         assertThat(receiver.refusal("shop-client")).contains("not a member", "cluster.seeds");
         receiver.receive(new MessageFrame(new Envelope("shop-client", 1, 2, 0, 7, 1_000_000, GET)));
@@ -40,7 +40,7 @@ class FrameReceiverTest {
     }
 
     @Test
-    void bytesThatAreNoMessage_areDropped() {
+    void malformedFrame_isDropped() {
         receiver.receive(Frame.of(new byte[] {1, 2, 3}));
         receiver.receive(Frame.of(new byte[0]));
 

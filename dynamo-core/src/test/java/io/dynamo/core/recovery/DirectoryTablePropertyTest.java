@@ -105,7 +105,7 @@ class DirectoryTablePropertyTest {
     }
 
     @Test
-    void tables_knowWhatTheModelKnows() {
+    void tables_agreeWithTheModel() {
         Cases.check(10_000, random -> {
             for (Node node : generated(random)) {
                 assertThat(show(node.table)).isEqualTo(node.said.show());
@@ -132,10 +132,10 @@ class DirectoryTablePropertyTest {
         });
     }
 
-    /** A directory beyond the limit may be reported as present again; all nodes still reach the same table. */
+    /** A directory beyond the limit may be reported as current again; all nodes still reach the same table. */
     @Test
     @Tag("sampled")
-    void moreThanIsKept_nodesThatTellEachOther_endAlike() {
+    void tablesBeyondTheLimit_stillConverge() {
         Cases.sample(300, random -> {
             List<DirectoryTable> tables = new ArrayList<>();
             for (int node = 0; node < 3; node++) {

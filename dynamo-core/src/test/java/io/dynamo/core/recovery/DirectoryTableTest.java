@@ -34,7 +34,7 @@ class DirectoryTableTest {
     }
 
     @Test
-    void retired_isNeverPresentAgain() {
+    void retiredDirectory_neverBecomesCurrentAgain() {
         DirectoryTable table =
                 DirectoryTable.EMPTY.with("a", ONE).retire("a", List.of(ONE)).with("a", TWO);
 
@@ -49,7 +49,7 @@ class DirectoryTableTest {
      * last.
      */
     @Test
-    void nodesThatSawUnequallyMany_retireNoneThatIsPresent() {
+    void tablesWithDifferentHistories_retireNoCurrentDirectory() {
         DirectoryTable sawMore = DirectoryTable.EMPTY
                 .retire("a", List.of(ONE))
                 .retire("a", List.of(TWO))
@@ -64,7 +64,7 @@ class DirectoryTableTest {
     }
 
     @Test
-    void contested_isPresentWithBoth_untilOneIsRetired() {
+    void contestedId_keepsBothDirectories_untilOneIsRetired() {
         DirectoryTable both = DirectoryTable.EMPTY.with("a", ONE).merge(DirectoryTable.EMPTY.with("a", TWO));
 
         assertThat(both.of("a").present()).containsExactly(ONE, TWO);
@@ -72,7 +72,7 @@ class DirectoryTableTest {
     }
 
     @Test
-    void thoseRetiredLast_areKept_andOneThatWasCutMayBePresentAgain() {
+    void retiredDirectories_beyondTheLimit_oldestIsForgotten() {
         DirectoryTable table = DirectoryTable.EMPTY;
         for (int i = 0; i <= DirectoryTable.KEPT; i++) {
             table = table.retire("a", List.of(new DirectoryId(0, i)));
@@ -83,14 +83,14 @@ class DirectoryTableTest {
     }
 
     @Test
-    void part_isAboutThoseMembersOnly() {
+    void part_containsOnlyTheGivenMembers() {
         assertThat(sample().only("a"::equals).entries().keySet()).containsExactly("a");
         assertThat(sample().only("a"::equals).merge(sample().only("node-b"::equals)))
                 .isEqualTo(sample());
     }
 
     @Test
-    void table_hasTheBytesItEverHad() throws IOException {
+    void table_matchesItsGoldenBytes() throws IOException {
         String hex = HexFormat.of().formatHex(DirectoryTableCodec.encode(sample())) + "\n";
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(GOLDEN, hex);
@@ -104,7 +104,7 @@ class DirectoryTableTest {
     }
 
     @Test
-    void everyDamagedByte_isFound_andNothingElseIsThrown() {
+    void anyDamagedByte_isDetected() {
         byte[] whole = DirectoryTableCodec.encode(sample());
         refused(new byte[0], "checksum");
         for (int i = 0; i < whole.length; i++) {
@@ -116,9 +116,9 @@ class DirectoryTableTest {
         }
     }
 
-    /** A valid checksum on bytes in another form. */
+    /** Non-canonical bytes with a valid checksum. */
     @Test
-    void tableThatIsNotAsItWouldBeWritten_isRefused() {
+    void nonCanonicalTable_isRefused() {
         byte[] whole = DirectoryTableCodec.encode(DirectoryTable.EMPTY.retire("a", List.of(ONE)));
         int ordinal = whole.length - Integer.BYTES;
         refused(signed(ByteBuffer.wrap(whole.clone()).putInt(ordinal, 0)), "ordinal 0");

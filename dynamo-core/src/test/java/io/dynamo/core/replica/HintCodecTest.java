@@ -36,7 +36,7 @@ class HintCodecTest {
     }
 
     @Test
-    void hint_hasTheBytesItEverHad() throws IOException {
+    void hint_matchesItsGoldenBytes() throws IOException {
         String hex = HexFormat.of().formatHex(HintCodec.encode(sample())) + "\n";
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(GOLDEN, hex);
@@ -47,7 +47,7 @@ class HintCodecTest {
     }
 
     @Test
-    void hint_comesBackAsItWas() {
+    void hint_roundTrips() {
         for (StoredRecord record : List.of(sample(), new StoredRecord(SET, null, new Hint(List.of("b"), 0)))) {
             StoredRecord back = HintCodec.decode(KEY, HintCodec.encode(record));
 
@@ -58,7 +58,7 @@ class HintCodecTest {
     }
 
     @Test
-    void everyDamagedByte_isFound_andNothingElseIsThrown() {
+    void anyDamagedByte_isDetected() {
         byte[] whole = HintCodec.encode(sample());
         List<byte[]> damaged = new ArrayList<>(List.of(new byte[0], new byte[] {1}));
         for (int i = 0; i < whole.length; i++) {

@@ -24,9 +24,9 @@ class StoredRecordTest {
         return new StoredRecord(VersionSet.of(BOTH, List.of()), own);
     }
 
-    /** Another process on a copy of the directory makes others believe that this incarnation has ended. */
+    /** Another process on a copy of the directory makes this incarnation seem to have ended. */
     @Test
-    void actorOfThePresentRun_isNeverForgotten_whateverOthersBelieve() {
+    void actorOfTheCurrentIncarnation_isNeverPruned() {
         StoredRecord after = record(PRESENT_ACTOR).without(BOTH, PRESENT);
 
         assertThat(after.set().context().highest(PRESENT_ACTOR)).isEqualTo(9);
@@ -35,7 +35,7 @@ class StoredRecordTest {
     }
 
     @Test
-    void ownActorOfAnEarlierRun_goesWithItsEntry() {
+    void ownActorOfAnEarlierIncarnation_isPrunedWithItsEntry() {
         StoredRecord after = record(EARLIER).without(BOTH, PRESENT);
 
         assertThat(after.set().context().actors()).containsExactly(PRESENT_ACTOR);
@@ -61,7 +61,7 @@ class StoredRecordTest {
     }
 
     @Test
-    void nothingToForget_isTheSameRecord() {
+    void without_nothingToPrune_returnsTheSameRecord() {
         StoredRecord before = record(EARLIER);
 
         assertThat(before.without(CausalContext.EMPTY, PRESENT)).isSameAs(before);

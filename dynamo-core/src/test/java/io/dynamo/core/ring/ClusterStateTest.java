@@ -172,7 +172,7 @@ class ClusterStateTest {
 
     /** A node repeats its request until it is answered: it must not undo the abort. */
     @Test
-    void join_repeatedAfterItsAbort_isRefused_withAnotherDirectoryNot() {
+    void join_repeatedAfterItsAbort_isRefused_unlessTheDirectoryIsNew() {
         Member joining = new Member("d", new Address("d", 1), 1, "", Standing.JOINED, 7);
         ClusterState aborted = THREE.join(joining).abort();
         assertThatThrownBy(() -> aborted.join(joining)).hasMessageStartingWith(ClusterState.REMOVED);
@@ -181,9 +181,9 @@ class ClusterStateTest {
         assertThat(aborted.join(empty).present()).contains("d");
     }
 
-    /** An IllegalStateException would be tried again, and succeed when the change has ended. */
+    /** An IllegalStateException would be retried, and succeed once the change has ended. */
     @Test
-    void abort_isRefusedOnceReadsAskTheNextOwners() {
+    void abort_afterReadsSwitched_isRefused() {
         ClusterState switching = THREE.join(member("d")).advance();
         assertThatThrownBy(switching::abort)
                 .isInstanceOf(IllegalArgumentException.class)
@@ -191,7 +191,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void beganWith_isTheNodeThatHasNotJoined_whereverItIsNow() {
+    void beganWith_isTheSoleFounder_evenAtANewAddress() {
         ClusterState one = ClusterState.first(List.of(member("a")), 16, 3);
         ClusterState two = one.join(new Member("b", new Address("b", 1), 1, "", Standing.JOINED, 7));
         assertThat(two.moved("a", new Address("other", 1)).beganWith("a")).isTrue();
@@ -216,9 +216,9 @@ class ClusterStateTest {
         assertThat(copying.next().members()).extracting(RingMember::id).containsExactly("a", "c", "d");
     }
 
-    /** Only the present owners may have all data then: reads ask them again. */
+    /** Only the current owners are sure to have all data, so reads go back to them. */
     @Test
-    void newOwnerRemovedWhileReadsMove_turnsTheChangeBack() {
+    void newOwnerRemovedWhileReadsMove_revertsTheChange() {
         ClusterState removed =
                 THREE.replace("c", "d").join(member("d")).advance().remove("d");
         assertThat(removed.phase()).isEqualTo(Phase.COPYING);
@@ -238,7 +238,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void otherN_goesThroughTheSamePhases_withTheSameOwnersOfPartitions() {
+    void changeOfN_goesThroughAllPhases_andKeepsThePartitionOwners() {
         ClusterState copying = THREE.quorum(quorum(2, 2), quorum(3, 2));
         assertThat(copying.phase()).isEqualTo(Phase.COPYING);
         assertThat(copying.changesN()).isTrue();
@@ -259,7 +259,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void otherR_movesNothing() {
+    void changeOfR_movesNothing() {
         ClusterState changed = THREE.quorum(quorum(3, 2), quorum(3, 1));
         assertThat(changed.phase()).isEqualTo(Phase.STABLE);
         assertThat(changed.owners().quorums()).containsExactly(quorum(3, 1));
@@ -278,7 +278,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void codec_restoresEveryState() {
+    void codec_roundTripsEveryState() {
         ClusterState copying = THREE.join(member("d")).remove("a").quorum(quorum(3, 2), quorum(2, 2));
         for (ClusterState state :
                 List.of(THREE, copying, copying.advance(), copying.advance().advance())) {

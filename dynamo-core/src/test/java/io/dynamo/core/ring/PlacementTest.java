@@ -30,7 +30,7 @@ class PlacementTest {
 
     /** Every node computes the table itself: a changed algorithm would split a running cluster. */
     @Test
-    void golden_table_isWhatItEverWas() {
+    void placement_matchesItsGoldenTable() {
         Placement placement = Placement.of(Members.of(5, i -> 1 + i % 2, i -> "z" + i % 3), 16);
         assertThat(owners(placement)).containsExactly(GOLDEN_OWNERS);
         assertThat(Long.toHexString(placement.digest())).isEqualTo(GOLDEN_DIGEST);
@@ -66,7 +66,7 @@ class PlacementTest {
     }
 
     @Test
-    void givenOwners_thatNoMemberHas_orMembersOutOfOrder_areRefused() {
+    void unknownOwnersOrUnsortedMembers_areRefused() {
         assertThatThrownBy(() -> Placement.withOwners(Members.equal(2), new int[] {0, 1, 2}))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("partition 2");
@@ -81,7 +81,7 @@ class PlacementTest {
     }
 
     @Test
-    void digest_ofAnyDifference_differs() {
+    void digest_ofDifferentPlacements_differs() {
         List<RingMember> members = Members.equal(3);
         int[] owners = {0, 1, 2, 0};
         TreeSet<Long> digests = new TreeSet<>();
@@ -103,7 +103,7 @@ class PlacementTest {
     }
 
     @Test
-    void givenArray_changedLater_changesNothing() {
+    void givenArray_isCopied() {
         int[] owners = {0, 1, 0, 1};
         Placement placement = Placement.withOwners(Members.equal(2), owners);
         owners[0] = 1;
@@ -148,7 +148,7 @@ class PlacementTest {
      */
     @ParameterizedTest
     @CsvSource({"256, 10, 1", "256, 30, 1", "1024, 30, 1", "256, 50, 1", "256, 30, 3", "1024, 12, 2", "16, 5, 1"})
-    void fiveOwnersInARow_areDistinct_exceptAtMostWhereTheRingCloses(int partitions, int members, int zones) {
+    void fiveOwnersInARow_areDistinct_exceptWhereTheRingWraps(int partitions, int members, int zones) {
         Placement placement = Placement.of(Members.of(members, i -> 1, i -> "z" + i * zones / members), partitions);
         int repeated = 0;
         for (int p = 0; p < partitions; p++) {

@@ -129,7 +129,7 @@ class RebalancingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void oneByOneTo30_eachCopiesLittleMoreThanTheNewShare_andTheLoadStaysEven(int zones) {
+    void growthTo30Members_copiesLittleMoreThanEachShare_andKeepsTheLoadEven(int zones) {
         Placement placement = Placement.of(inTurn(1, zones), PARTITIONS);
         for (int nodes = 2; nodes <= 30; nodes++) {
             Placement next = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
@@ -157,7 +157,7 @@ class RebalancingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void leave_ofAnyMemberOfAGrownCluster_copiesLittleMoreThanItHad(int zones) {
+    void leave_fromAGrownCluster_copiesLittleMoreThanTheOldShare(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
         for (int nodes = 4; nodes <= 16; nodes++) {
             placement = Rebalancing.of(placement, inTurn(nodes, zones), List.of(N));
@@ -173,19 +173,19 @@ class RebalancingTest {
 
     @Test
     @Tag("sampled")
-    void anyJoinOrLeave_withAnyZonesWeightsAndN_copiesLittleMoreThanThatMemberHas() {
+    void joinOrLeave_withAnyZonesWeightsAndN_copiesLittleMoreThanOneShare() {
         Cases.sample(CASES, random -> joinAndLeave(random, List.of(1 + random.nextInt(5)), 3));
     }
 
     @Test
     @Tag("sampled")
-    void anyJoinOrLeave_withSeveralN_copiesLittleMoreThanThatMemberHas_forEachN() {
+    void joinOrLeave_withSeveralN_copiesLittleMoreThanOneShareForEach() {
         Cases.sample(CASES / 4, random -> joinAndLeave(random, someN(random, 2 + random.nextInt(2)), 3));
     }
 
     @Test
     @Tag("sampled")
-    void anyJoinOrLeave_withVeryHeavyMembers_copiesLittleMoreThanThatMemberHas() {
+    void joinOrLeave_withVeryHeavyMembers_copiesLittleMoreThanOneShare() {
         Cases.sample(CASES / 4, random -> joinAndLeave(random, someN(random, 1 + random.nextInt(3)), 10));
     }
 
@@ -217,7 +217,7 @@ class RebalancingTest {
     }
 
     @Test
-    void heavyMember_getsNearlyOneCopyOfEverything_andItsExactShareWhenTheClusterHasGrown() {
+    void heavyMember_isCappedAtOneCopyOfEachPartition_untilTheClusterGrows() {
         RingMember heavy = new RingMember("strong", 10, "zone");
         Placement placement = Placement.of(Members.equal(8), PARTITIONS);
         for (int nodes = 8; nodes <= 50; nodes++) {
@@ -237,7 +237,7 @@ class RebalancingTest {
     }
 
     @Test
-    void join_alsoOfTheFirstMembers_movesPartitionsOnlyToTheNewOne() {
+    void join_evenInATinyCluster_movesPartitionsOnlyToTheNewMember() {
         Placement placement = Placement.of(Members.equal(1), PARTITIONS);
         for (int nodes = 2; nodes <= 9; nodes++) {
             Placement next = Rebalancing.of(placement, Members.equal(nodes), List.of(N));
@@ -267,7 +267,7 @@ class RebalancingTest {
         return Members.of(nodes, i -> 1, i -> "zone-" + i % zones);
     }
 
-    /** Counts the copies of partitions that nodes get which had none. */
+    /** Counts the partition copies that move to a new node. */
     private static int copies(Placement before, Placement after, int n) {
         return IntStream.range(0, before.partitions())
                 .map(partition -> {

@@ -33,7 +33,7 @@ class RingTest {
     /** Data directories depend on it: a key's partition never changes. */
     @ParameterizedTest
     @CsvSource({"alice, 256, 99", "alice, 100, 38", "bob, 256, 159", "bob, 1000, 623", "'', 256, 212", "a, 3, 0"})
-    void partition_ofAKey_isWhatItEverWas(String key, int partitions, int expected) {
+    void partition_ofAKey_matchesItsGoldenValue(String key, int partitions, int expected) {
         assertThat(Ring.partition(Ring.position(key.getBytes(StandardCharsets.US_ASCII)), partitions))
                 .isEqualTo(expected);
     }
@@ -77,7 +77,7 @@ class RingTest {
     }
 
     @Test
-    void partition_overTheCircle_isMonotone_andCountsToTheLast() {
+    void partition_overTheRing_isMonotone_andReachesTheLast() {
         for (int partitions = 1; partitions <= 1024; partitions++) {
             assertThat(Ring.partition(0, partitions)).isZero();
             assertThat(Ring.partition(-1, partitions)).isEqualTo(partitions - 1);

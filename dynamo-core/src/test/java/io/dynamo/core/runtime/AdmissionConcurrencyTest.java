@@ -7,7 +7,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The count of {@link OperationLimit} is linearizable. */
+/** The counter of {@link OperationLimit} is linearizable. */
 @Tag("deep")
 class AdmissionConcurrencyTest {
 

@@ -9,7 +9,7 @@ class LaneTest {
 
     /** With a full heap the JVM throws the same error object again and again. */
     @Test
-    void errorThatComesAgainWhileItIsReported_releasesTheLane() {
+    void errorRethrownWhileBeingReported_releasesTheLane() {
         OutOfMemoryError full = new OutOfMemoryError("a full heap");
         Lane lane = new Lane(new FakeRuntime(), () -> {}, failure -> {
             throw full;

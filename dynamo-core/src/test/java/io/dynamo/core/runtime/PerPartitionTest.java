@@ -33,7 +33,7 @@ class PerPartitionTest {
     }
 
     @Test
-    void emptyTable_knowsNothing() {
+    void emptyTable_hasNoEntries() {
         PerPartition<String> table = new PerPartition<>();
         table.remove(0);
         assertThat(table.get(0)).isNull();

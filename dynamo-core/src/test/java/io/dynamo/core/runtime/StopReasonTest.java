@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class StopReasonTest {
 
     @Test
-    void heapTooFullToDescribeTheError_isNamedAllTheSame() {
+    void heapTooFullToDescribeTheError_errorIsStillNamed() {
         OutOfMemoryError full = new OutOfMemoryError("Java heap space") {
             private static final long serialVersionUID = 1L;
 

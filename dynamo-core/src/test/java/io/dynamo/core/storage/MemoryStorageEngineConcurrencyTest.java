@@ -21,7 +21,7 @@ class MemoryStorageEngineConcurrencyTest {
     private static final byte[] SECOND = {0, 0, 2};
     private static final byte[] END = {0, 1};
 
-    /** What threads do at once. */
+    /** The concurrent operations. */
     public static final class Engine {
         private final StorageEngine engine = new MemoryStorageEngine(1 << 20);
 

@@ -21,7 +21,7 @@ class PackedHashTableTest {
     private record Seen(PackedHashTable.Frozen frozen, NavigableMap<byte[], byte[]> model) {}
 
     @Test
-    void randomChanges_againstAModel_agreeAndLeaveWhatWasFrozen() {
+    void randomChanges_agreeWithAModel_andLeaveSnapshotsIntact() {
         Cases.check(100, random -> {
             // From a few keys that change all the time to many that hardly do.
             int keys = 1 << random.nextInt(12);
@@ -48,7 +48,7 @@ class PackedHashTableTest {
         });
     }
 
-    /** Seldom a large one. */
+    /** Occasionally a large value. */
     private static byte[] value(SplittableRandom random) {
         byte[] value = new byte[LENGTHS[random.nextInt(random.nextInt(20) == 0 ? LENGTHS.length : 7)]];
         random.nextBytes(value);
@@ -72,7 +72,7 @@ class PackedHashTableTest {
     }
 
     @Test
-    void valuesOfOneLength_writtenAgainAndAgain_takeNoMoreRoom() {
+    void overwrites_ofEqualLength_takeNoMoreMemory() {
         PackedHashTable table = new PackedHashTable();
         for (int round = 0; round < 100; round++) {
             for (int key = 0; key < 500; key++) {
@@ -83,7 +83,7 @@ class PackedHashTableTest {
     }
 
     @Test
-    void valuesOfManyLengths_andRemovedOnes_takeAThirdMoreAtMost() {
+    void overwritesAndRemovals_ofAnyLength_wasteAtMostAThird() {
         PackedHashTable table = new PackedHashTable();
         SplittableRandom random = new SplittableRandom(7);
         long[] lengths = new long[2_000];
@@ -107,7 +107,7 @@ class PackedHashTableTest {
     }
 
     @Test
-    void tableThatWasLarge_isSmallWhenLittleIsLeft() {
+    void table_afterMostKeysAreRemoved_shrinks() {
         PackedHashTable table = new PackedHashTable();
         for (int key = 0; key < 60_000; key++) {
             table.put(key(key), new byte[20]);
@@ -120,7 +120,7 @@ class PackedHashTableTest {
     }
 
     private static byte[] key(int number) {
-        // Some keys are the beginning of others.
+        // Some keys are prefixes of others.
         byte[] key = new byte[number % 23];
         Arrays.fill(key, (byte) number);
         byte[] whole = Arrays.copyOf(new byte[] {(byte) (number >> 8), (byte) number}, 2 + key.length);

@@ -21,7 +21,7 @@ class PrefixTablesTest {
     }
 
     @Test
-    void range_endsBeforeTheNextPrefix_alsoWhereShortKeysShareIt() {
+    void range_endsBeforeTheNextPrefix_evenWithShortKeys() {
         for (byte[] key : new byte[][] {{1}, {1, 0}, {1, 0, 5}, {1, 1}, {1, 1, 0}, {2}}) {
             tables.put(key, key);
         }

@@ -67,7 +67,7 @@ class ObsoleteEntriesTest {
     }
 
     @Test
-    void owner_agreesToEntriesItHas_unlessItStillWritesWithThem() {
+    void owner_agreesToPruneKnownEntries_unlessItStillMintsWithThem() {
         VersionSet held = with(ALL, LAST);
         CausalContext entries = context(FIRST, SECOND);
 
@@ -92,7 +92,7 @@ class ObsoleteEntriesTest {
 
     /** Another process on a copy of the directory has written the key, so this incarnation seems to have ended. */
     @Test
-    void ownersPresentRun_isNeverAgreedTo() {
+    void owner_neverAgreesToPruneItsCurrentIncarnation() {
         Incarnation present = Incarnation.of(20, HERE, 9);
         Actor own = present.draw();
 
@@ -105,7 +105,7 @@ class ObsoleteEntriesTest {
     }
 
     @Test
-    void entriesPrunedLast_areRemovedFromReceivedRecords() {
+    void recentlyPrunedEntries_areRemovedFromReceivedRecords() {
         Map<StoredKey, CausalContext> batch =
                 new TreeMap<>((a, b) -> a.toString().compareTo(b.toString()));
         batch.put(KEY, context(FIRST, SECOND));

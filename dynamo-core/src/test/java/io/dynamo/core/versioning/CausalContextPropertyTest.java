@@ -16,7 +16,7 @@ class CausalContextPropertyTest {
     private static final int CASES = 10_000;
 
     @Test
-    void of_anyCutIntoRunsAndDots_isTheOneNormalForm() {
+    void of_anySplitIntoRangesAndDots_givesTheNormalForm() {
         Cases.check(CASES, random -> {
             TreeSet<Dot> dots = Generated.dots(random);
             CausalContext context = Generated.context(random, dots);

@@ -29,7 +29,7 @@ class ContextTokensTest {
             List.of(new Dot(Key.actor(1), 3)), List.of(new Dot(Key.actor(1), 5), new Dot(Key.actor(2), 2)));
 
     @Test
-    void token_throughText_isWhatItWas() {
+    void token_throughText_roundTrips() {
         Cases.check(10_000, random -> {
             CausalContext seen = Generated.context(random, Generated.dots(random));
             byte[] key = new byte[random.nextInt(20)];
@@ -58,7 +58,7 @@ class ContextTokensTest {
     }
 
     @Test
-    void golden_isWrittenAndReadAsEver() {
+    void token_matchesItsGoldenBytes() {
         byte[] golden = VersionSetCodecTest.golden("context-token");
         assertThat(HexFormat.of()
                         .formatHex(TOKENS.context("carts", KEY, SEEN, 77).toBytes()))
@@ -67,7 +67,7 @@ class ContextTokensTest {
     }
 
     @Test
-    void token_ofAnotherPlace_isRefused_inBytesAndInProcess() {
+    void token_ofAnotherKeyStoreOrCluster_isRefused() {
         Context made = TOKENS.context("carts", KEY, SEEN, 1);
         for (Context context : List.of(made, Context.ofBytes(made.toBytes()))) {
             assertRefused(() -> TOKENS.open(context, "carts2", KEY), "carts2/alice");
@@ -107,7 +107,7 @@ class ContextTokensTest {
     }
 
     @Test
-    void token_tooLong_isRefused_whereItIsMadeAndWhereItIsOpened() {
+    void token_tooLong_isRefusedWhenCreatedAndWhenOpened() {
         ContextTokens small = new ContextTokens("shop", "secret", 40);
         Context large = TOKENS.context("carts", KEY, SEEN, 1);
         assertRefused(() -> small.open(Context.ofBytes(large.toBytes()), "carts", KEY), "must be 13 to 40");
@@ -115,13 +115,13 @@ class ContextTokensTest {
     }
 
     @Test
-    void none_isNothingToOpen() {
+    void none_cannotBeOpened() {
         assertRefused(() -> TOKENS.open(Context.none(), "carts", KEY), "Context.none() used for carts/alice");
         assertRefused(() -> TOKENS.open(Context.fromToken(""), "carts", KEY), "Context.none() used for carts/alice");
     }
 
     @Test
-    void text_thatIsNoToken_isRefused() {
+    void malformedText_isRefused() {
         assertRefused(() -> Context.fromToken("not base64!"), "not base64url");
         assertRefused(() -> Context.fromToken("A".repeat(10_000)), "too long");
     }
@@ -139,7 +139,7 @@ class ContextTokensTest {
         assertThat(after.context().highest(Key.actor(1))).isEqualTo(1_000_000);
     }
 
-    /** Signed with the right secret, but nothing that this version writes. */
+    /** Signed with the right secret, but not in a format that this version writes. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -152,7 +152,7 @@ class ContextTokensTest {
                 "01050100000000000000000000000000000000010000",
                 "02050000000000",
             })
-    void signedNonsense_isAnInvalidContext_notAnErrorFromBelow(String body) throws GeneralSecurityException {
+    void signedNonsense_isAnInvalidContext(String body) throws GeneralSecurityException {
         byte[] token = signed(HexFormat.of().parseHex(body));
         assertRefused(() -> TOKENS.open(Context.ofBytes(token), "carts", KEY), "the context token");
     }
@@ -177,7 +177,7 @@ class ContextTokensTest {
     }
 
     @Test
-    void longKey_isCutInMessages() {
+    void longKey_isTruncatedInMessages() {
         byte[] key = new byte[60_000];
         assertThatThrownBy(() -> TOKENS.open(Context.ofBytes(new byte[20]), "carts", key))
                 .hasMessageContaining("(60000 bytes)")

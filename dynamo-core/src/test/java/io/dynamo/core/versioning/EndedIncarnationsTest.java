@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Finding ended incarnations by a context alone. */
+/** Tests that a context alone shows which incarnations have ended. */
 public class EndedIncarnationsTest {
 
     private static final byte[] HERE = {1, 2, 3, 4, 5};
@@ -25,7 +25,7 @@ public class EndedIncarnationsTest {
     }
 
     @Test
-    void incarnation_hadEndedWhenTheNextOneOfItsDirectoryBegan() {
+    void incarnation_endsWhenTheNextOneOfItsDirectoryBegins() {
         Actor first = actor(10, HERE);
         Actor second = actor(20, HERE);
         Actor last = actor(30, HERE);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 class HistoryPropertyTest {
 
     @Test
-    void replicas_whateverHappens_keepWhatNobodyReplaced_andConvergeToTheSameBytes() {
+    void replicas_inAnyHistory_keepLiveVersions_andConverge() {
         Cases.check(10_000, random -> new History(random).run(random.nextInt(1, 40)));
     }
 }

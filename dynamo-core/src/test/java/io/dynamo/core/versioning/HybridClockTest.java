@@ -23,7 +23,7 @@ class HybridClockTest {
     }
 
     @Test
-    void next_isAboveTheFloor_andNotBelowTheWall() {
+    void next_isAboveTheFloor_andNotBelowTheWallClock() {
         Cases.check(10_000, random -> {
             long wall = random.nextLong(1L << 52);
             long floor = random.nextBoolean()
@@ -37,7 +37,7 @@ class HybridClockTest {
 
     /** Wrapping would make a timestamp below the floor. */
     @Test
-    void next_floorAtTheEnd_staysThere() {
+    void next_floorAtTheMaximum_doesNotWrap() {
         assertThat(HybridClock.next(1L << 41, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
     }
 }

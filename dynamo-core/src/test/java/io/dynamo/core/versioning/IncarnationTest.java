@@ -35,7 +35,7 @@ class IncarnationTest {
 
     /** Every bit of each part makes a difference. */
     @Test
-    void incarnation_everyBitOfItsPartsTellsRunsApart() {
+    void incarnations_differingInOneBit_areDistinct() {
         Incarnation base = Incarnation.of(0, new byte[16], 0);
         TreeSet<Actor> actors = new TreeSet<>();
         actors.add(base.draw());
@@ -52,7 +52,7 @@ class IncarnationTest {
     }
 
     @Test
-    void actors_ofOneRun_neverCollide() {
+    void actors_ofOneIncarnation_neverCollide() {
         Incarnation run = Incarnation.of(5, directory(1), 9);
         TreeSet<Actor> actors = new TreeSet<>();
         for (int i = 0; i < 10_000; i++) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Finding ended incarnations by their successors. */
+/** Tests that an incarnation has ended once its successor is known. */
 class KnownIncarnationsTest {
 
     private static final byte[] HERE = {1, 2, 3, 4, 5};
@@ -33,7 +33,7 @@ class KnownIncarnationsTest {
     }
 
     @Test
-    void incarnation_hasEndedWhenALaterOneOfItsDirectoryWasHeardOf() {
+    void incarnation_withAKnownSuccessor_hasEnded() {
         assertThat(runs.hasEnded(actor(1, HERE))).as("unknown directory").isFalse();
 
         runs.heard(HERE, 10);
@@ -55,7 +55,7 @@ class KnownIncarnationsTest {
     }
 
     @Test
-    void peerThatDoesNotSayWhenItStarted_saysNothing() {
+    void peerWithoutAStartTime_endsNoIncarnation() {
         runs.heard(HERE, 0);
 
         assertThat(runs.hasEnded(actor(0, HERE))).isFalse();
@@ -72,7 +72,7 @@ class KnownIncarnationsTest {
     }
 
     @Test
-    void shortDirectoryId_isNoError() {
+    void shortDirectoryId_isAccepted() {
         runs.heard(new byte[] {7}, 3);
 
         assertThat(runs.hasEnded(actor(2, new byte[] {7, 0}))).isTrue();

@@ -41,7 +41,9 @@ class PaperTest {
         assertThat(d5.merge(d3).merge(d4)).as("D5 collapses both branches").isEqualTo(d5);
     }
 
-    /** §4.4: counters of one less than or equal to all of the other's: an ancestor, which can be forgotten. */
+    /**
+     * §4.4: if each counter of one clock is at most that of the other, the first is an ancestor and can be forgotten.
+     */
     @Test
     void syntacticReconciliation_ofAncestors_forgetsThem() {
         VersionSet old = put(VersionSet.EMPTY, SX, CausalContext.EMPTY, "old");
@@ -54,7 +56,7 @@ class PaperTest {
 
     /** §4.4: each modification is a new immutable version; several may be present at the same time. */
     @Test
-    void modification_ofASet_leavesTheOldOneAlone() {
+    void modification_ofASet_leavesTheOriginalUnchanged() {
         VersionSet before = put(VersionSet.EMPTY, SX, CausalContext.EMPTY, "one");
         byte[] bytes = before.encoded().clone();
 

@@ -13,7 +13,7 @@ class SliceTest {
     private static final Slice INNER = new Slice(ARRAY, 1, 3);
 
     @Test
-    void sliceOfAPart_isEqualToTheSameBytesAnywhere() {
+    void slices_withTheSameBytes_areEqual() {
         Slice alone = Slice.of(new byte[] {1, 2, 3});
 
         assertThat(INNER).isEqualTo(alone).hasSameHashCodeAs(alone);
@@ -29,7 +29,7 @@ class SliceTest {
     }
 
     @Test
-    void putInto_appendsThePartAlone() {
+    void putInto_appendsOnlyTheSlice() {
         ByteBuffer out = ByteBuffer.allocate(4).put((byte) 7);
         INNER.putInto(out);
 
@@ -37,7 +37,7 @@ class SliceTest {
     }
 
     @Test
-    void decodedSet_keepsItsBytesWhereTheyLie() {
+    void decodedSet_doesNotCopyItsBytes() {
         VersionSet set = VersionSetCodec.decode(VersionSetCodec.encode(Generated.set(new SplittableRandom(5))));
         byte[] within = new byte[set.encoded().length + 7];
         System.arraycopy(set.encoded(), 0, within, 3, set.encoded().length);
@@ -55,7 +55,7 @@ class SliceTest {
     }
 
     @Test
-    void newSet_isEncodedWhereItIsPutFirst() {
+    void newSet_isEncodedIntoItsFirstBuffer() {
         VersionSet set = Generated.set(new SplittableRandom(5));
         byte[] bytes = VersionSetCodec.encode(set);
         ByteBuffer out = ByteBuffer.allocate(bytes.length + 3).put((byte) 7);
@@ -74,7 +74,7 @@ class SliceTest {
     }
 
     @Test
-    void newSet_withoutRoom_isNotThere() {
+    void newSet_inATooSmallBuffer_isRefusedAndStaysIntact() {
         VersionSet set = Generated.set(new SplittableRandom(5));
         ByteBuffer out = ByteBuffer.allocate(VersionSetCodec.size(set) - 1);
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TruncatedHistoryPropertyTest {
 
     @Test
-    void truncatedRecords_loseNothingThatNobodyReplaced_andReuseNoDot() {
+    void truncatedRecords_loseNoLiveVersion_andReuseNoDot() {
         AtomicInteger forgotten = new AtomicInteger();
         Cases.check(10_000, random -> forgotten.addAndGet(new TruncatedHistory(random).run(random.nextInt(1, 60))));
         if (!Cases.isReplay()) {

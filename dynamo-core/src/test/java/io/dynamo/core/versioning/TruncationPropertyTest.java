@@ -30,7 +30,7 @@ class TruncationPropertyTest {
     }
 
     @Test
-    void truncated_keepsEveryLiveVersion_andForgetsOnlyActorsThatMayGo() {
+    void truncated_keepsEveryLiveVersion_andDropsOnlyEndedActors() {
         Cases.check(CASES, random -> {
             VersionSet set = Generated.set(random);
             Predicate<Actor> over = someActors(random);
@@ -49,7 +49,7 @@ class TruncationPropertyTest {
     }
 
     @Test
-    void truncated_keepsNoMoreThanItMay_orNobodyIsLeftToGo() {
+    void truncated_meetsTheLimit_unlessNoEntryMayBeDropped() {
         Cases.check(CASES, random -> {
             VersionSet set = Generated.set(random);
             int entriesMax = random.nextInt(1, 12);
@@ -66,7 +66,7 @@ class TruncationPropertyTest {
     }
 
     @Test
-    void truncated_takesTheOldestFirst_andNoneTooMany() {
+    void truncated_dropsTheOldestFirst_andNoMoreThanNeeded() {
         Cases.check(CASES, random -> {
             VersionSet set = Generated.set(random);
             int entriesMax = random.nextInt(1, 12);
@@ -104,7 +104,7 @@ class TruncationPropertyTest {
     }
 
     @Test
-    void without_onAnotherReplica_keepsWhatItHasSeenBeyond() {
+    void without_onAReplicaThatIsAhead_keepsTheNewerEntries() {
         Cases.check(CASES, random -> {
             VersionSet sent = Generated.set(random);
             CausalContext forgotten = Truncation.excess(sent, random.nextInt(1, 12), someActors(random));

@@ -51,7 +51,7 @@ class TruncationTest {
     }
 
     @Test
-    void entriesTheWriteIsAbout_areSparedForOneMoreWrite() {
+    void entriesChangedByAWrite_surviveThatWrite() {
         VersionSet plain = record(all(), new Dot(PRESENT, 1));
         VersionSet replacing = record(all(), new Dot(OLDEST, 5));
         VersionSet withoutOldest = plain.without(vector(new Dot(OLDEST, 5)), NONE);
@@ -66,7 +66,7 @@ class TruncationTest {
 
     /** A writer that never reads sends all its earlier writes in each context. */
     @Test
-    void newsThatWouldMakeTheRecordTwiceAsLong_isForgottenAtOnce() {
+    void newEntriesBeyondTwiceTheLimit_areDroppedAtOnce() {
         VersionSet present = record(vector(new Dot(PRESENT, 1)), new Dot(PRESENT, 1));
 
         assertThat(forgotten(present, all(), 2).isEmpty())
@@ -77,7 +77,7 @@ class TruncationTest {
     }
 
     @Test
-    void fewEnough_nothingGoes() {
+    void vectorWithinTheLimit_isUnchanged() {
         VersionSet record = record(all(), new Dot(PRESENT, 1));
 
         assertThat(Truncation.excess(record, 4, OVER).isEmpty()).isTrue();
@@ -103,7 +103,7 @@ class TruncationTest {
     }
 
     @Test
-    void dotsThatStandApart_areEntriesToo_andGoWithTheirActor() {
+    void detachedDots_countAsEntries_andAreDroppedWithTheirActor() {
         CausalContext context = CausalContext.of(
                 List.of(new Dot(OLDEST, 2), new Dot(OLD, 1)), List.of(new Dot(OLDEST, 5), new Dot(OLDER, 9)));
         VersionSet record = record(context);
@@ -131,7 +131,7 @@ class TruncationTest {
      * write would create a sibling. So X sends the whole record, and the entries to drop beside it.
      */
     @Test
-    void wholeRecordAndWhatToForget_leaveNoFalseSibling_whereATruncatedRecordWould() {
+    void truncatingAfterTheMerge_leavesNoFalseSibling() {
         VersionSet before = record(all(), new Dot(OLDEST, 5));
         VersionSet whole = before.write(before.context(), version(new Dot(PRESENT, 2), "new"));
         CausalContext forgotten = Truncation.excess(whole, 3, OVER);

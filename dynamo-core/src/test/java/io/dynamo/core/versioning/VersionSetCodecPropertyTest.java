@@ -111,7 +111,7 @@ class VersionSetCodecPropertyTest {
         return VersionSetCodec.encode(normal(VersionSetCodec.decodeContext(bytes)));
     }
 
-    /** Builds the set from its dots again: bytes in another form would give another encoding. */
+    /** Rebuilds the set from its dots: non-canonical input would give a different encoding. */
     private static CausalContext normal(CausalContext context) {
         return CausalContext.of(context.vector(), context.detached());
     }

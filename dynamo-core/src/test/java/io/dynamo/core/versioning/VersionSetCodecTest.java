@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The format on disk: a change needs a new format number, and a reader for the old one. */
+/** The format on disk: a change needs a new format number. */
 class VersionSetCodecTest {
 
     private static final Actor A = new Actor(0x0102030405060708L, 0x1112131415161718L, 1);
@@ -26,7 +26,7 @@ class VersionSetCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "largest-numbers"})
-    void goldenSet_isWrittenAndReadAsEver(String name) {
+    void set_matchesItsGoldenBytes(String name) {
         byte[] golden = golden("version-set-" + name);
         VersionSet set = goldenSets(name);
         assertThat(HexFormat.of().formatHex(set.encoded()))
@@ -35,7 +35,7 @@ class VersionSetCodecTest {
     }
 
     @Test
-    void goldenContext_isWrittenAndReadAsEver() {
+    void context_matchesItsGoldenBytes() {
         byte[] golden = golden("causal-context");
         CausalContext context = goldenSets("siblings-and-gaps").context();
         assertThat(HexFormat.of().formatHex(VersionSetCodec.encode(context)))
@@ -100,7 +100,7 @@ class VersionSetCodecTest {
         "01 + actor1 + 00 + 01 + 01 + 02, a dot of no actor",
         "01 + actor1 + 01 + 01 + 00 + 00, a byte too many",
     })
-    void context_inAnyOtherForm_isRefused(String hex, String why) {
+    void context_notCanonical_isRefused(String hex, String why) {
         String actor = "0000000000000000000000000000000";
         String bytes = hex.replace("actor1", actor + "0" + "01")
                 .replace("actor2", actor + "0" + "02")
@@ -113,14 +113,14 @@ class VersionSetCodecTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"01ffffffff0f", "01ffffffffffffffff7f", "0100ffffffff0f", "010000ffffffff0f", "010000007f"})
-    void hostileCounts_areRefused_withoutMakingRoomForThem(String hex) {
+    void hostileCounts_areRefusedBeforeAllocation(String hex) {
         assertThatThrownBy(() -> VersionSetCodec.decode(HexFormat.of().parseHex(hex)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a count of");
     }
 
     @Test
-    void value_longerThanTheRest_isRefused() {
+    void value_longerThanTheInput_isRefused() {
         byte[] bytes = goldenSets("one-value").encoded().clone();
         bytes[bytes.length - 2] = 0x7f;
         assertThatThrownBy(() -> VersionSetCodec.decode(bytes))
@@ -154,9 +154,9 @@ class VersionSetCodecTest {
                 .hasMessageContaining(why);
     }
 
-    /** The last counter is invalid both in a dot and in its bytes: whatever can be minted can be stored. */
+    /** The largest counter is invalid both in a dot and in its encoding, so every minted dot can be stored. */
     @Test
-    void dot_outsideTheRangeOfItsBytes_cannotBeMade() {
+    void dot_outsideTheEncodableRange_isRefused() {
         assertThatThrownBy(() -> new Dot(A, Long.MAX_VALUE)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Dot(A, 0)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -18,7 +18,7 @@ class VersionSetPropertyTest {
     private static final int CASES = 10_000;
 
     @Test
-    void merge_isWhatTheNaiveModelSays() {
+    void merge_agreesWithTheNaiveModel() {
         Cases.check(CASES, random -> {
             Naive a = Generated.naive(random);
             Naive b = Generated.naive(random);
@@ -95,7 +95,7 @@ class VersionSetPropertyTest {
 
     /** The result of merge depends neither on timestamps nor on a clock. */
     @Test
-    void merge_neverLooksAtAClock() {
+    void merge_ignoresTimestamps() {
         Cases.check(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
@@ -106,11 +106,10 @@ class VersionSetPropertyTest {
     }
 
     /**
-     * Readers with the same clock see the same, whatever the order of merges; in last-write-wins stores the same
-     * winner.
+     * Readers with the same clock see the same versions, and the same last-write-wins winner, in any order of merges.
      */
     @Test
-    void asOf_goesThroughMerge_andChangesNoWinner() {
+    void asOf_commutesWithMerge_andChangesNoWinner() {
         Cases.check(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
@@ -169,7 +168,7 @@ class VersionSetPropertyTest {
     }
 
     @Test
-    void equalSets_haveEqualBytes_andOthersHaveNot() {
+    void bytes_areEqualExactlyForEqualSets() {
         Cases.check(CASES, random -> {
             Naive naive = Generated.naive(random);
             VersionSet a = naive.toSet();
@@ -205,7 +204,7 @@ class VersionSetPropertyTest {
     }
 
     @Test
-    void write_withADotThatIsKnown_isRefused() {
+    void write_withAKnownDot_isRefused() {
         Cases.check(CASES, random -> {
             Naive before = Generated.naive(random);
             TreeSet<Dot> seen = Generated.dots(random);

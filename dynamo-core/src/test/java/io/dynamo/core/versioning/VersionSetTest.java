@@ -21,7 +21,7 @@ class VersionSetTest {
 
     /** Traps T1: the test vector of dvvset. */
     @Test
-    void dottedVersions_ofTheReferenceVector_areTheSame() {
+    void dottedVersions_matchTheReferenceVector() {
         VersionSet a0 = put(VersionSet.EMPTY, A, CausalContext.EMPTY, "v1");
         assertThat(a0.context()).isEqualTo(vector(new Dot(A, 1)));
         assertThat(values(a0)).containsExactly("v1");
@@ -104,7 +104,7 @@ class VersionSetTest {
 
     /** Traps T4: the tombstone is a version like any other, and its dots are never minted again. */
     @Test
-    void tombstone_thatComesLate_doesNotEraseTheNewValue() {
+    void lateTombstone_doesNotEraseTheNewValue() {
         VersionSet old = put(VersionSet.EMPTY, A, CausalContext.EMPTY, "old");
         VersionSet deleted =
                 old.write(old.context(), new Version(new Dot(A, 2), 0, 0, new WriteId(0, 0), (byte[]) null));
@@ -123,7 +123,7 @@ class VersionSetTest {
      * dot, the result would depend on the order of merges.
      */
     @Test
-    void writeIdTwice_isOneForReaders_andDroppingItInMergeWouldNotBeAssociative() {
+    void twoVersionsOfOneWrite_surviveMerge_andAreReadAsOne() {
         WriteId id = new WriteId(5, 5);
         Version first = new Version(new Dot(A, 1), 0, 0, id, new byte[] {1});
         Version again = new Version(new Dot(B, 1), 0, 0, id, new byte[] {1});
@@ -142,7 +142,7 @@ class VersionSetTest {
         assertThat(dropping.merge(c)).isNotEqualTo(a.merge(b.merge(c)));
     }
 
-    /** However late a copy of a repeated write arrives, the dot of the repeats proves that it is one. */
+    /** However late a copy of a repeated write arrives, the dot of the repeats identifies it. */
     @Test
     void firstAttempt_thatArrivesAfterItsRepeatWasReplaced_isDropped() {
         WriteId id = new WriteId(5, 5);
@@ -182,9 +182,12 @@ class VersionSetTest {
                 .containsExactly("later");
     }
 
-    /** The write was named at 5 and comes late: a version of 7 was written after it, whatever timestamp it gets now. */
+    /**
+     * The write got its id at time 5 and arrives late. A version of time 7 is newer, whatever timestamp the write gets
+     * now.
+     */
     @Test
-    void lateWrite_doesNotRemoveWhatMayBeNewer() {
+    void lateWrite_doesNotRemovePossiblyNewerVersions() {
         Version late = version(new Dot(A, 1), "late", 9);
         VersionSet all = VersionSet.of(
                 CausalContext.EMPTY,
@@ -224,7 +227,7 @@ class VersionSetTest {
     }
 
     @Test
-    void of_aDotTwice_isRefused() {
+    void of_duplicateDot_isRefused() {
         Version once = version(new Dot(A, 1), "x");
         assertThatThrownBy(() -> VersionSet.of(CausalContext.EMPTY, List.of(once, once)))
                 .isInstanceOf(IllegalArgumentException.class)

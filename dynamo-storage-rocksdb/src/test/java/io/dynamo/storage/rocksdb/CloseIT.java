@@ -35,7 +35,7 @@ class CloseIT {
     @Test
     @Tag("deep")
     @Tag("nightly")
-    void closeUnderLoad_repeated_losesNothingAcknowledgedAndCrashesNever() throws Exception {
+    void closeUnderLoad_repeated_losesNoAcknowledgedWriteAndNeverCrashes() throws Exception {
         int rounds = Integer.getInteger("dynamo.closes", Tier.size(10, 500));
         ExecutorService pool = Executors.newFixedThreadPool(8);
         AtomicInteger acknowledged = new AtomicInteger();

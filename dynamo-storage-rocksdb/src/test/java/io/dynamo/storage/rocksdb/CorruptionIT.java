@@ -59,7 +59,7 @@ class CorruptionIT {
         assertThat(noticed).isGreaterThan(flips / 2);
     }
 
-    /** Reads everything by key and by scan; gives the number of errors. */
+    /** Reads everything by key and by scan, and returns the number of errors. */
     private static int failures(Path damaged, long at) {
         int failures = 0;
         try (StorageEngine engine = Engines.open(damaged)) {

@@ -26,7 +26,7 @@ class DiskFullIT {
     private Path temporary;
 
     @Test
-    void diskFull_writesAreRefusedReadsGoOnAndNothingIsLost() throws Exception {
+    void diskFull_refusesWrites_servesReads_andLosesNothing() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
         boolean mounted = Engines.run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk.toString());
         if (!mounted) {

@@ -45,7 +45,7 @@ final class Engines {
         return opener.open();
     }
 
-    /** Writes, waits, and throws what the completion got. */
+    /** Writes, waits for the completion, and throws its failure. */
     static void write(StorageEngine engine, WriteBatch batch, Durability durability) {
         CompletableFuture<@Nullable StorageException> done = new CompletableFuture<>();
         engine.write(batch, durability, done::complete);
@@ -78,7 +78,7 @@ final class Engines {
         }
     }
 
-    /** Copies a directory; that of a running engine only as a whole, as files come and go in the background. */
+    /** Copies a directory. Starts over if files appear or vanish meanwhile, as they do in a running engine. */
     static Path copy(Path from, Path to) throws IOException {
         for (int tries = 1; ; tries++) {
             List<Path> before = walk(from);

@@ -13,7 +13,7 @@ class GuardConcurrencyTest {
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 10);
     private static final int INVOCATIONS = Integer.getInteger("lincheck.invocations", 300);
 
-    /** A handle that tells whether it was used after its end. */
+    /** A handle that records whether it was used after it was closed. */
     public static final class Handle {
         private final NativeCallGuard nativeCallGuard = new NativeCallGuard();
         private boolean isTornDown;
@@ -38,7 +38,7 @@ class GuardConcurrencyTest {
     }
 
     @Test
-    void guard_modelChecked_isNeverLate() {
+    void guard_modelChecked_allowsNoCallAfterClose() {
         new ModelCheckingOptions()
                 .iterations(ITERATIONS)
                 .invocationsPerIteration(INVOCATIONS)
@@ -48,7 +48,7 @@ class GuardConcurrencyTest {
     }
 
     @Test
-    void guard_stressed_isNeverLate() {
+    void guard_stressed_allowsNoCallAfterClose() {
         new StressOptions()
                 .iterations(ITERATIONS)
                 .invocationsPerIteration(INVOCATIONS)

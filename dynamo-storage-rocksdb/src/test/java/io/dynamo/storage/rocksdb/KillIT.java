@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class KillIT {
 
-    /** The library, its lock, and what a process killed while unpacking or checking leaves. */
+    /** The library, its lock, and the leftovers of a process killed while unpacking or checking. */
     private static final int FILES_MAX = 4;
 
     /** The exit code after SIGKILL. */
@@ -39,7 +39,7 @@ class KillIT {
     private Path temporary;
 
     @Test
-    void killed_again_keepsEveryAcknowledgedWrite() throws Exception {
+    void repeatedKills_loseNoAcknowledgedWrite() throws Exception {
         int kills = Integer.getInteger("dynamo.kills", Tier.size(6, 100));
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
         System.out.println("KillIT: replay with -Ddynamo.seed=" + seed);
@@ -51,7 +51,7 @@ class KillIT {
             List<String> now = runAndKill(data, temp, "run" + kill, random);
             acknowledged.addAll(now);
             try (StorageEngine engine = Engines.open(data)) {
-                // All of the last run, and a sample of what came before.
+                // Checks all writes of the last run, and a sample of earlier ones.
                 now.forEach(key -> assertValue(engine, key));
                 for (int i = 0; i < 200 && !acknowledged.isEmpty(); i++) {
                     assertValue(engine, acknowledged.get(random.nextInt(acknowledged.size())));
@@ -69,7 +69,7 @@ class KillIT {
     private List<String> runAndKill(Path data, Path temp, String name, Random random) throws InterruptedException {
         ChildProcess process = Engines.java(temporary, temp, KilledProcess.class, data.toString(), name);
         try (process) {
-            // One in four of the later ones dies somewhere in its start.
+            // One in four of the later processes is killed during its start.
             if (name.equals("run0") || random.nextInt(4) > 0) {
                 process.awaitOutput(name + "-0-0\n");
             }

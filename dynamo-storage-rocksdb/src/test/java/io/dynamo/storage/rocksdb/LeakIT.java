@@ -33,7 +33,7 @@ class LeakIT {
 
     private static final int WARM_UP = 40;
     private static final int OPENS_PER_SAMPLE = 10;
-    /** Without a leak about 7 are seen; one of half a MiB is ten times over. */
+    /** Without a leak each open adds about 7 KiB; a leak of half a MiB is ten times the limit. */
     private static final long KIB_PER_OPEN_MAX = 50;
 
     @Test
@@ -59,7 +59,7 @@ class LeakIT {
     }
 
     @Test
-    void judge_findsASteadyLeak_andForgivesWarmingUpAndOneStep() {
+    void leakCheck_findsASteadyLeak_andIgnoresWarmUpAndOneJump() {
         List<Long> warmingUp = List.of(67_000L, 71_000L, 73_000L, 73_500L, 73_600L, 75_800L, 75_900L, 75_950L, 76_000L);
         assertThat(kibPerOpen(warmingUp)).isLessThan(KIB_PER_OPEN_MAX);
         List<Long> leaking =
@@ -68,8 +68,8 @@ class LeakIT {
     }
 
     /**
-     * What the process grew by in the second half of the samples. Memory is still being warmed up in the first; the largest
-     * step of the second is left out, as a process may take a whole arena at any time, but only a leak goes on growing.
+     * Returns the growth of the process in the second half of the samples; the first half is warm-up. The largest step
+     * is left out: a process may allocate a whole arena at any time, but only a leak keeps growing.
      */
     private static double kibPerOpen(List<Long> samples) {
         List<Long> steps = new ArrayList<>();
@@ -80,7 +80,7 @@ class LeakIT {
         return steps.stream().mapToLong(step -> step).sum() / (double) (steps.size() * OPENS_PER_SAMPLE);
     }
 
-    /** Prints the resident KiB after each few of the opens. */
+    /** Prints the resident KiB after every few opens. */
     static final class Opener {
         private Opener() {}
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 class NativeCallGuardTest {
 
     @Test
-    void close_waitsForThoseInside_andTurnsOthersAway() throws Exception {
+    void close_waitsForRunningCalls_andRefusesNewOnes() throws Exception {
         NativeCallGuard nativeCallGuard = new NativeCallGuard();
         assertThat(nativeCallGuard.enter()).isTrue();
         CompletableFuture<Void> closed = new CompletableFuture<>();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Loads RocksDB in a process whose temporary directory allows no programs. Needs the permission to mount one. */
+/** Loads RocksDB in a process whose temporary directory is mounted noexec. Needs the permission to mount one. */
 @Tag("deep")
 class NativeLibraryIT {
 
@@ -19,7 +19,7 @@ class NativeLibraryIT {
     private Path directory;
 
     @Test
-    void noexecTemporaryDirectory_namesTheSetting_andThatHelps() throws Exception {
+    void noexecTemporaryDirectory_errorNamesTheSettingThatFixesIt() throws Exception {
         Path noexec = Files.createDirectory(directory.resolve("noexec"));
         assumeTrue(
                 Engines.run("mount", "-t", "tmpfs", "-o", "noexec", "tmpfs", noexec.toString()),

@@ -40,7 +40,7 @@ class NativeMemoryIT {
                 Engines.write(engine, batch(i), Durability.BUFFERED);
                 most = Math.max(most, figure(engine, "cur.size.all.mem.tables"));
             }
-            // What is being flushed still counts beside what is being filled.
+            // Buffers being flushed count in addition to those being filled.
             assertThat(most).as("write buffers").isBetween(MIB, 3 * 4 * MIB);
             engine.flush();
             for (int i = 0; i < KEYS; i++) {
@@ -58,7 +58,7 @@ class NativeMemoryIT {
     }
 
     @Test
-    void everySpace_isAColumnFamilyOfItsOwn() throws Exception {
+    void everySpace_hasItsOwnColumnFamily() throws Exception {
         Engines.open(directory).close();
         try (Options options = new Options()) {
             List<String> families = RocksDB.listColumnFamilies(
@@ -76,7 +76,7 @@ class NativeMemoryIT {
     }
 
     @Test
-    void statistics_countWhatWasDone() {
+    void statistics_countOperations() {
         try (StorageEngine engine = Engines.open(directory)) {
             Map<String, Long> before = engine.statistics();
             for (int i = 0; i < 10; i++) {

@@ -14,7 +14,7 @@ class RocksDbErrorsTest {
     }
 
     @Test
-    void missingPermission_isNotTakenForAnotherProcess() {
+    void missingPermission_isNotReportedAsDirectoryInUse() {
         assertThat(message(new RocksDBException("While open a file for lock: data/a/db/LOCK: Permission denied")))
                 .contains("this process may not write there")
                 .doesNotContain("another engine");
@@ -24,7 +24,7 @@ class RocksDbErrorsTest {
     }
 
     @Test
-    void directoryInUse_isSaidToBe() {
+    void directoryInUse_isReported() {
         assertThat(message(new RocksDBException("While lock file: data/a/db/LOCK: Resource temporarily unavailable")))
                 .contains("another engine or process has this directory open");
     }

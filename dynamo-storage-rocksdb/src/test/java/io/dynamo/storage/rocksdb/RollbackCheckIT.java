@@ -101,7 +101,7 @@ class RollbackCheckIT {
     }
 
     @Test
-    void whatIsSynced_isCounted_andFoundAgain() throws Exception {
+    void syncedWrites_areCounted_acrossARestart() throws Exception {
         long before;
         try (StorageEngine engine = Engines.open(crashed)) {
             assertThat(engine.detectedRollback()).isEmpty();
@@ -118,13 +118,13 @@ class RollbackCheckIT {
     }
 
     @Test
-    void logCutWithinAWrite_isTold() throws Exception {
+    void logCutWithinAWrite_isReported() throws Exception {
         Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES) - 5);
         assertRolledBack("went back in time: 1 ");
     }
 
     @Test
-    void logZeroedAtTheEnd_isTold() throws Exception {
+    void logZeroedAtTheEnd_isReported() throws Exception {
         Path log = Engines.lastLog(crashed);
         Engines.cut(log, LOG_LENGTHS.get(WRITES - 20));
         Engines.cut(log, LOG_LENGTHS.get(WRITES));
@@ -138,7 +138,7 @@ class RollbackCheckIT {
     }
 
     @Test
-    void logBitFlips_anywhere_areRefusedOrTold() throws Exception {
+    void logBitFlips_anywhere_areRefusedOrReported() throws Exception {
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
         System.out.println("RollbackCheckIT: replay with -Ddynamo.seed=" + seed);
         Random random = new Random(seed);
@@ -159,7 +159,7 @@ class RollbackCheckIT {
     }
 
     @Test
-    void logRecordTurnedIntoARecycledOne_isRefusedInsteadOfTurningInCircles() throws Exception {
+    void logRecordMarkedAsRecycled_isRefusedInsteadOfHanging() throws Exception {
         // The type byte of a record's header: checksum 4, length 2, type 1. RocksDB alone never returns.
         Engines.flipBit(Engines.lastLog(crashed), LOG_LENGTHS.get(10) + 6);
         assertRefused("which this engine never writes");
@@ -232,7 +232,7 @@ class RollbackCheckIT {
     }
 
     @Test
-    void currentDeleted_isRefused() throws Exception {
+    void currentFileDeleted_isRefused() throws Exception {
         Files.delete(crashed.resolve("db/CURRENT"));
         assertRefused("lost its file CURRENT");
     }
@@ -262,14 +262,14 @@ class RollbackCheckIT {
     }
 
     @Test
-    void oneSlotTornAndLogCut_isStillTold() throws Exception {
+    void oneSlotTornAndLogCut_isStillReported() throws Exception {
         Engines.flipBit(crashed.resolve("sequence"), 20);
         Engines.cut(Engines.lastLog(crashed), LOG_LENGTHS.get(WRITES - 10));
         assertRolledBack("went back in time");
     }
 
     @Test
-    void creationThatDied_isFinishedByTheNextOpen() throws Exception {
+    void interruptedCreation_isFinishedByTheNextOpen() throws Exception {
         Path begun = Files.createDirectories(temporary.resolve("begun"));
         Files.write(begun.resolve("sequence"), new byte[10]);
         Engines.open(begun).close();

@@ -34,7 +34,7 @@ class ErrorMapperTest {
     }
 
     @Test
-    void quorumFailure_arrivesWithAllThatWasKnown() {
+    void quorumFailure_keepsAllItsDetails() {
         ReplicaAnswer answer = new ReplicaAnswer("b", ReplicaAnswer.Status.NO_ANSWER, Duration.ofMillis(7), "slow");
         QuorumException sent = new QuorumException("put carts/alice", Outcome.UNKNOWN, 2, 1, List.of(answer), ID);
         QuorumException came = (QuorumException) across(sent);
@@ -46,7 +46,7 @@ class ErrorMapperTest {
     }
 
     @Test
-    void otherFailures_arriveAsWhatTheyWere() {
+    void otherFailures_keepTheirType() {
         assertThat(across(new IllegalArgumentException("w = 9"))).isExactlyInstanceOf(IllegalArgumentException.class);
         assertThat(across(new WriteIdException("too old", Outcome.NOT_APPLIED, ID)))
                 .isInstanceOf(WriteIdException.class);
@@ -63,7 +63,7 @@ class ErrorMapperTest {
     }
 
     @Test
-    void defect_neverSaysThatNothingWasApplied() {
+    void internalError_isNeverNotApplied() {
         StatusRuntimeException status = ErrorMapper.ofRead(new NullPointerException("a defect"));
         assertThat(status.getStatus().getCode()).isEqualTo(Status.Code.INTERNAL);
         assertThat(ErrorMapper.outcome(ErrorMapper.failureOf(status))).isEqualTo(Outcome.UNKNOWN);
@@ -80,7 +80,7 @@ class ErrorMapperTest {
     }
 
     @Test
-    void whateverWasSaid_fitsTheTrailersThatAClientTakes() {
+    void anyFailure_fitsTheTrailerLimit() {
         ReplicaAnswer answer =
                 new ReplicaAnswer("a-node", ReplicaAnswer.Status.FAILED, Duration.ofMillis(7), "x".repeat(500));
         StatusRuntimeException status = ErrorMapper.ofRead(new QuorumException(

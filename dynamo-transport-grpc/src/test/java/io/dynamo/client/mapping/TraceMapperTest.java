@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A trace is the same for a remote client as for the application of the node. */
+/** A remote client gets the same trace as an embedded application. */
 class TraceMapperTest {
 
     @Test

@@ -23,7 +23,7 @@ final class CapturedLog extends Handler implements AutoCloseable {
         logger.addHandler(this);
     }
 
-    /** Outages included, which come and go and are no warnings. */
+    /** Returns all lines, including those about outages, which are not warnings. */
     List<String> lines() {
         return List.copyOf(lines);
     }

@@ -13,12 +13,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The log warns of what holds up a change of members, and of nothing else. */
+/** The log warns of whatever blocks a change of members, and of nothing else. */
 class ChangeLogIT {
 
     @Test
     @Tag("nightly")
-    void record_thatIsTooLongToBeCopied_isAWarning() {
+    void recordTooLargeToCopy_logsAWarning() {
         DynamoConfig config = DynamoConfig.empty()
                 .with("transport.type", "grpc")
                 .with("transport.grpc.queue-bytes", "1536KiB")
@@ -48,13 +48,13 @@ class ChangeLogIT {
 
     @Test
     @Tag("deep")
-    void silence_ofAMemberThatHasLeft_isNoWarning() {
+    void silence_ofADepartedMember_logsNoWarning() {
         try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("transport.type", "grpc"));
                 CapturedLog log = new CapturedLog("io.dynamo.core")) {
             cluster.remove("c");
             cluster.kill("b");
 
-            // It fell silent later than c.
+            // This node fell silent later than c.
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() ->
                             assertThat(log.warnings()).anyMatch(line -> line.contains("no link to b: no answer")));

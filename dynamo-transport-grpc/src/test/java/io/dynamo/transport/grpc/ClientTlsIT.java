@@ -90,7 +90,7 @@ class ClientTlsIT {
     }
 
     @Test
-    void change_needsTheCertificateOfAMember_orOneThatTheNodesAllow() throws Exception {
+    void change_needsAMemberOrAllowedCertificate() throws Exception {
         Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
         int port = FreePorts.inARow(1);
         StoreQuorum quorum = new StoreQuorum("s", 2, 1, 2);

@@ -19,7 +19,7 @@ class FrameBatchMarshallerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 127, 128, 16_383, 16_384, 70_000})
-    void batch_writtenByHand_isTheBatchOfTheSchema(int size) throws Exception {
+    void batch_writtenByHand_matchesTheSchema(int size) throws Exception {
         Random random = new Random(size);
         FrameBatch batch = new FrameBatch();
         Batch.Builder schema = Batch.newBuilder();
@@ -67,7 +67,7 @@ class FrameBatchMarshallerTest {
     }
 
     @Test
-    void randomBytes_areRefusedOrParsedButNeverWorse() {
+    void randomBytes_areRefusedOrParsed() {
         Random random = new Random(42);
         int refused = 0;
         for (int i = 0; i < 20_000; i++) {

@@ -38,7 +38,7 @@ class GrpcSettingsTest {
     }
 
     @Test
-    void settings_thatMakeNoSense_areRefusedTogether() {
+    void invalidSettings_areRefusedTogether() {
         PluginConfig config = GrpcTransports.config(
                 "tls.cert",
                 "a.pem",
@@ -66,7 +66,7 @@ class GrpcSettingsTest {
     }
 
     @Test
-    void withoutTls_onlyLoopbackIsAllowed_unlessTheRiskIsNamed() {
+    void plaintext_beyondLoopback_needsAnExplicitSetting() {
         for (String[] exposed : new String[][] {{"bind", "0.0.0.0"}, {"host", "192.0.2.1"}}) {
             PluginConfig config = GrpcTransports.config(exposed);
             GrpcSettings.read(config);
@@ -83,7 +83,7 @@ class GrpcSettingsTest {
     }
 
     @Test
-    void nameThatCannotBeResolved_isRefusedByName() {
+    void unresolvableHost_isRefusedByName() {
         PluginConfig config = GrpcTransports.config("host", "no-such-host.invalid", "insecure", "true");
         GrpcSettings.read(config);
         assertThat(config.problems())

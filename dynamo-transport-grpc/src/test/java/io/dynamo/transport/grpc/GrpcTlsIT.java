@@ -118,7 +118,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void clientWithATrustedCertificate_isNoMember_whateverItCallsItself() throws Exception {
+    void clientWithATrustedCertificate_cannotPoseAsAMember() throws Exception {
         Certificates client = Certificates.make(folder, "client", "shop-client");
         Path withClient = Certificates.trust(folder.resolve("with-client.pem"), a, b, client);
         int port = FreePorts.inARow(1);
@@ -187,7 +187,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void health_ofANodeWhosePeerHasAnUntrustedCertificate_saysSo() throws Exception {
+    void health_reportsAPeersUntrustedCertificate() throws Exception {
         int port = FreePorts.inARow(2);
         DynamoConfig config = DynamoConfig.of(Map.of(
                         "node.id",
@@ -236,7 +236,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void framesOfAStream_areReceivedAsThoseOfTheNodeInItsCertificate() throws Exception {
+    void frames_areAttributedToTheNodeInTheCertificate() throws Exception {
         List<String> senders = new CopyOnWriteArrayList<>();
         Transport.Receiver receiver = new Transport.Receiver() {
             @Override
@@ -262,7 +262,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void serverThatIsNoMember_getsNoFrames() throws Exception {
+    void nonMemberServer_getsNoFrames() throws Exception {
         Transport.Receiver members = new Transport.Receiver() {
             @Override
             public void receive(Frame frame) {}
@@ -308,13 +308,13 @@ class GrpcTlsIT {
     }
 
     @Test
-    void connection_thatGrowsOld_isReplacedAndLosesNothing() throws Exception {
+    void oldConnection_isReplacedWithoutLosingFrames() throws Exception {
         try (GrpcTransport caller = open("a", a, trust, "tls.max-age", "100ms");
                 GrpcTransport server = open("b", b, trust)) {
             Traffic traffic = new Traffic();
             caller.start(frame -> {});
             Address to = server.start(traffic);
-            // Always some on their way: a connection that were cut instead of finished would lose them.
+            // Keeps frames in flight: a connection that was cut instead of drained would lose them.
             int accepted = 0;
             long end = System.nanoTime() + Duration.ofSeconds(2).toNanos();
             while (System.nanoTime() < end) {
@@ -329,7 +329,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void connection_thatGrowsOld_isReplacedByOneWithTheCertificateOfThen() throws Exception {
+    void oldConnection_isReplacedUsingTheCurrentCertificate() throws Exception {
         Path cert = Files.copy(a.cert(), folder.resolve("aging.cert.pem"));
         Path key = Files.copy(a.key(), folder.resolve("aging.key.pem"));
         String[] quick = {"tls.reload", "100ms", "tls.max-age", "500ms"};
@@ -352,7 +352,7 @@ class GrpcTlsIT {
     }
 
     @Test
-    void start_withoutTheFiles_saysWhich() {
+    void start_withMissingFiles_namesThem() {
         GrpcTransport transport = open("a", new Certificates(Path.of("none.pem"), a.key()), trust);
         assertThatThrownBy(() -> transport.start(frame -> {})).hasMessageContaining("none.pem");
         transport.close();

@@ -81,7 +81,7 @@ class GrpcTransportIT {
     }
 
     @Test
-    void start_onATakenPort_saysWhich() throws IOException {
+    void start_onATakenPort_namesThePort() throws IOException {
         try (GrpcTransport first = GrpcTransports.open("red", "a")) {
             Address taken = first.start(frame -> {});
             try (GrpcTransport second = GrpcTransports.open("red", "b", "port", Integer.toString(taken.port()))) {
@@ -116,7 +116,7 @@ class GrpcTransportIT {
                     Thread.sleep(5);
                 }
             }
-            // Our queue, the window of the stream, and what gRPC holds unwritten; but for ever no more.
+            // The bound covers our queue, the stream's window and gRPC's unwritten buffer.
             assertThat(accepted).isBetween(1L << 20, 4L << 20);
             stalled.countDown();
         }
@@ -223,7 +223,7 @@ class GrpcTransportIT {
     }
 
     @Test
-    void batch_thatIsMalformed_endsItsStreamWithAReasonAndDeliversNothing() throws Exception {
+    void malformedBatch_endsItsStreamWithAReason_andDeliversNothing() throws Exception {
         Traffic traffic = new Traffic();
         try (CapturedLog log = new CapturedLog();
                 GrpcTransport to = GrpcTransports.open("red", "b")) {
@@ -244,7 +244,7 @@ class GrpcTransportIT {
     }
 
     @Test
-    void message_largerThanTheFramesOfThisNode_endsItsStreamUnread() throws Exception {
+    void message_aboveTheFrameLimit_endsItsStreamUnread() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport from = GrpcTransports.open("red", "a");
                 GrpcTransport to = GrpcTransports.open("red", "b", "queue-bytes", "64KiB")) {
@@ -295,7 +295,7 @@ class GrpcTransportIT {
     }
 
     @Test
-    void names_areLookedUpAwayFromTheEventLoop() throws Exception {
+    void hostNames_areResolvedOffTheEventLoop() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport from = GrpcTransports.open("red", "a");
                 GrpcTransport to = GrpcTransports.open("red", "b")) {
@@ -317,7 +317,7 @@ class GrpcTransportIT {
             out.write(bytes);
             out.flush();
         } catch (java.net.SocketException e) {
-            // The server hung up on us; that is its right.
+            // The server may close the connection.
         }
     }
 

@@ -17,7 +17,7 @@ final class GrpcTransports {
         return new GrpcTransport(settings(keysAndValues), new Identity(cluster, node));
     }
 
-    /** Settings on a free port, unless they say another. */
+    /** Returns settings with a free port, unless they name a port. */
     static GrpcSettings settings(String... keysAndValues) {
         PluginConfig config = config(keysAndValues);
         GrpcSettings settings = GrpcSettings.read(config);

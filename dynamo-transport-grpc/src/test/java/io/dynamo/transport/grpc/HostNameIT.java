@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host name is resolved anew at each attempt to connect. Only a JVM of its own can have its own host names. */
+/** A host name is resolved again at each attempt to connect. Faking host names needs a separate JVM. */
 @Tag("deep")
 class HostNameIT {
 
@@ -19,7 +19,7 @@ class HostNameIT {
     private Path directory;
 
     @Test
-    void hostThatGetsAnotherAddress_isReached() throws Exception {
+    void hostWithANewAddress_isReached() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving\n");
         List<String> command = ChildProcess.java(List.of(
                 "-Djdk.net.hosts.file=" + hosts,
@@ -33,7 +33,7 @@ class HostNameIT {
         }
     }
 
-    /** Sends to a host that is nowhere at first, and then at the address of the receiver. */
+    /** Sends to a host that does not resolve at first, and then resolves to the receiver. */
     public static void main(String[] args) throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport to = GrpcTransports.open("red", "b");

@@ -26,7 +26,7 @@ class SilentLinkIT {
 
     @Test
     @Tag("nightly")
-    void connectionThatFellSilent_isGivenUpWithAReasonAndReplaced() throws Exception {
+    void silentConnection_isClosedWithAReasonAndReplaced() throws Exception {
         Traffic traffic = new Traffic();
         try (CapturedLog log = new CapturedLog();
                 GrpcTransport to = GrpcTransports.open("red", "b");
@@ -51,7 +51,7 @@ class SilentLinkIT {
     }
 
     @Test
-    void peerThatAcceptsAndNeverSpeaks_isGivenUp() throws Exception {
+    void peerThatNeverResponds_timesOut() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport to = GrpcTransports.open("red", "b");
                 GrpcTransport from = GrpcTransports.open("red", "a", "connect-timeout", "500ms");
@@ -67,7 +67,7 @@ class SilentLinkIT {
     }
 
     @Test
-    void peerThatAnswersLate_getsTheFramesThatWaited() throws Exception {
+    void peerThatAnswersLate_getsTheQueuedFrames() throws Exception {
         Traffic traffic = new Traffic();
         try (GrpcTransport to = GrpcTransports.open("red", "b");
                 GrpcTransport from = GrpcTransports.open("red", "a", "connect-timeout", "30s");
@@ -83,7 +83,7 @@ class SilentLinkIT {
 
     @Test
     @Tag("deep")
-    void nodeThatAcceptsAndNeverSpeaks_isGivenUpByClients() throws Exception {
+    void nodeThatNeverResponds_timesOutForClients() throws Exception {
         int port = FreePorts.inARow(1);
         try (SilentProxy between = new SilentProxy(port);
                 DynamoNode node = DynamoNode.open(DynamoConfig.of(Map.of(

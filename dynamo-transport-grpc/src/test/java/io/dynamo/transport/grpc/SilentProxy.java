@@ -40,7 +40,7 @@ public final class SilentProxy implements AutoCloseable {
         isSilent = silent;
     }
 
-    /** From now on, or no more, new connections are accepted and never served, also not later. */
+    /** Sets whether new connections are accepted and then never served. */
     public void dead(boolean dead) {
         isDead = dead;
     }
@@ -96,7 +96,7 @@ public final class SilentProxy implements AutoCloseable {
                 out.flush();
             }
         } catch (IOException e) {
-            // One side hung up, so the other does.
+            // One side hung up, so close the other.
         }
     }
 

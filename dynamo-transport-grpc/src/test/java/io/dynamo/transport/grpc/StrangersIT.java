@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that processes which are no members can neither fill the log of a node nor be cut off by their own timeouts. */
+/** Tests that non-members can neither fill the log of a node nor be cut off by their own timeouts. */
 @Timeout(120)
 class StrangersIT {
 
@@ -146,7 +146,7 @@ class StrangersIT {
     }
 
     @Test
-    void bytesThatAreNoGrpc_areNotLogged() throws Exception {
+    void nonGrpcBytes_areNotLogged() throws Exception {
         for (String text :
                 List.of("GET / HTTP/1.1\r\n\r\n", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\u0001\u0001garbage", "x")) {
             for (int i = 0; i < 10; i++) {
@@ -164,7 +164,7 @@ class StrangersIT {
     }
 
     @Test
-    void greetingsOfStrangers_writeOneShortLine() throws Exception {
+    void handshakesOfStrangers_logOneShortLine() throws Exception {
         String name = "x\nERROR the disk is on fire\u2028\u0085" + "y".repeat(2_000);
         for (int i = 0; i < 40; i++) {
             Metadata headers =
@@ -177,7 +177,7 @@ class StrangersIT {
     }
 
     @Test
-    void nodeThatIsNoMember_isToldSo_andCostsOneLine() throws Exception {
+    void nonMember_isRefused_andLoggedOnce() throws Exception {
         Address to = new Address("127.0.0.1", port);
         try (GrpcTransport stranger = GrpcTransports.open("dynamo", "stranger")) {
             stranger.start(frame -> {});

@@ -50,7 +50,7 @@ final class Traffic implements Transport.Receiver {
         }
     }
 
-    /** Goes on sending until something else is so, and then some: nothing may arrive. */
+    /** Keeps sending until a condition holds, and a little longer. No frame may arrive. */
     void neverArrivesFrom(Transport from, Address to, BooleanSupplier until) {
         sendUntil(from, to, until);
         sendUntil(from, to, () -> false, Duration.ofMillis(300));

@@ -32,7 +32,7 @@ class DocsTest {
     private final Repository repository = Repository.find();
 
     @Test
-    void link_inAnyDocument_pointsToAFileThatIsThere() {
+    void link_inAnyDocument_pointsToAnExistingFile() {
         List<String> broken = new ArrayList<>();
         int links = 0;
         for (Path document : documents()) {
@@ -96,7 +96,7 @@ class DocsTest {
 
     @ParameterizedTest
     @CsvSource({"README.md, 150", "docs/architecture.md, 150", "docs/performance.md, 150"})
-    void document_thatIsReadFirst_staysShort(String document, int linesMax) {
+    void introductoryDocument_staysShort(String document, int linesMax) {
         assertThat(Repository.read(document(document)).lines().count())
                 .as("lines of %s: move details to another document, or to the package-info", document)
                 .isLessThanOrEqualTo(linesMax);
@@ -138,7 +138,7 @@ class DocsTest {
     }
 
     @Test
-    void paper_everyRow_isThere() {
+    void paper_hasEveryRow() {
         String paper = Repository.read(document("docs/paper.md"));
         for (int row = 1; row <= 65; row++) {
             assertThat(paper).contains(String.format(Locale.ROOT, "| P%02d |", row));
@@ -162,7 +162,7 @@ class DocsTest {
         return Files.exists(file) && (hash < 0 || hasHeading(file, target.substring(hash + 1)));
     }
 
-    /** Anchors as hosts of Markdown make them: lower case, dashes for blanks, no other signs. */
+    /** Builds anchors as Markdown hosts do: lower case, dashes for spaces, no punctuation. */
     private static boolean hasHeading(Path file, String anchor) {
         return HEADING.matcher(Repository.read(file))
                 .results()

@@ -13,10 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the story that {@code docs/growing.md} tells: its snippets one after the other, on free ports, and its command line in
- * a shell.
- */
+/** Runs {@code docs/growing.md}: its snippets in order, on free ports, and its command line in a shell. */
 @Timeout(300)
 @Tag("deep")
 class GrowingDocumentIT {

@@ -28,7 +28,7 @@ class ReadmeTest {
     }
 
     @Test
-    void snippet_thatDoesNotCompile_isToldWithTheMessageOfTheCompiler() {
+    void snippet_thatDoesNotCompile_failsWithTheCompilersMessage() {
         assertThatThrownBy(() -> new Snippets(directory, "").run("Wrong", "int i = nothing;"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("cannot find symbol");

@@ -28,7 +28,7 @@ final class Repository {
         this.modules = Set.copyOf(found);
     }
 
-    /** Finds the root upwards of the directory that the test runs in. */
+    /** Finds the root above the working directory of the test. */
     static Repository find() {
         for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
             if (Files.isRegularFile(at.resolve(".mvn/jvm.config"))) {
@@ -43,14 +43,14 @@ final class Repository {
         return modules;
     }
 
-    /** Returns the files that people write, in the order of their names. */
+    /** Returns the hand-written files, sorted by name. */
     List<Path> files() {
         List<Path> found = new ArrayList<>();
         addFiles(root, found);
         return found.stream().sorted().toList();
     }
 
-    /** Names a file from the root, with forward slashes. */
+    /** Returns the path of a file relative to the root, with forward slashes. */
     String name(Path file) {
         return root.relativize(file).toString().replace('\\', '/');
     }

@@ -79,7 +79,7 @@ public final class Snippets {
      * @throws Exception if they fail
      */
     public void run(String name, String statements) throws Exception {
-        // The one thing a test cannot do is to change the directory of its process.
+        // A test cannot change the working directory of its process.
         String body = IMPORT.matcher(statements)
                 .replaceAll("")
                 .replace("Path.of(\"", "Path.of(\"" + directory.toString().replace('\\', '/') + "/");

@@ -30,7 +30,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Judges one Java source by the rules that bytecode cannot show. Each message names the replacement. */
+/** Checks Java sources against the rules that bytecode cannot show. Each message names the replacement. */
 final class SourceRules {
     static final int FILE_LINES_MAX = 400;
     static final int METHOD_LINES_MAX = 60;
@@ -166,7 +166,7 @@ final class SourceRules {
             return super.visitClass(node, unused);
         }
 
-        /** A field of an interface is final without saying so. */
+        /** A field of an interface is implicitly final. */
         private boolean isMutableStatic(ClassTree owner, VariableTree field) {
             Set<Modifier> modifiers = field.getModifiers().getFlags();
             return isMain()

@@ -40,7 +40,7 @@ class SourceRulesTest {
     }
 
     @Test
-    void helper_namedByIntegrationTestsAlone_mayWait_andAnyOtherMayNot() {
+    void helper_mayWait_onlyIfUsedByIntegrationTestsAlone() {
         String tests = "m/src/test/java/p/";
         Map<String, String> sources = new TreeMap<>();
         sources.put(tests + "OneIT.java", "class OneIT { Load load; }");
@@ -101,7 +101,7 @@ class SourceRulesTest {
     }
 
     @Test
-    void lengthRules_atTheLimit_pass_andOneMore_fail() {
+    void lengthRules_passAtTheLimit_andFailAboveIt() {
         String head = "package p;\nclass Sample {\n";
         assertThat(SourceRules.violations(
                         MAIN, head + "/**\n * A comment.\n */\n// Another.\n\nint x;\n".repeat(398) + "}\n"))

@@ -34,7 +34,7 @@ final class TestHelpers {
         }
         while (usersOf.entrySet()
                 .removeIf(helper -> isServing(helper.getValue(), found) && found.add(helper.getKey()))) {
-            // Until no helper is left that only those found so far name.
+            // Repeats until no new helper is found.
         }
         return found;
     }
@@ -43,7 +43,7 @@ final class TestHelpers {
         return !users.isEmpty() && found.containsAll(users);
     }
 
-    /** The sources of the same module's tests that name a class. */
+    /** Returns the test sources of the same module that mention a class. */
     private static List<String> users(String path, Map<String, String> sources) {
         var parts = TEST.matcher(path);
         if (!parts.matches()) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Judges the text of any file of the repository. */
+/** Checks the text of any file in the repository. */
 final class TextRules {
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME)\\b");
     private static final Pattern MACHINE_PATH = Pattern.compile("(?<![\\w.~}\\-])/(ro" + "ot|wo" + "rk)/");

@@ -72,7 +72,7 @@ class AlwaysWriteableIT {
             killAndStart(cluster, load, List.of(ids));
             load.stop();
 
-            // With R = 1 an owner answers from what it holds itself.
+            // With R = 1 an owner answers from its own data.
             patiently("the same carts on every node")
                     .pollInterval(Duration.ofMillis(500))
                     .until(() ->
@@ -85,7 +85,7 @@ class AlwaysWriteableIT {
         }
     }
 
-    /** Kills two at first; then kills and starts as it comes. At the end all nodes run. */
+    /** Kills two nodes, then kills and starts nodes at random. At the end all nodes run. */
     private void killAndStart(Processes cluster, CartLoad load, List<String> ids) {
         List<String> up = new ArrayList<>(ids);
         List<String> down = new ArrayList<>();
@@ -108,7 +108,10 @@ class AlwaysWriteableIT {
         return id;
     }
 
-    /** Each record has the same digest on N disks. An entry without a value is no digest: it schedules a look at the record. */
+    /**
+     * Each record has the same digest on N disks. An entry without a value is not a digest: it schedules a check of the
+     * record.
+     */
     private static void assertReplicasAreAlike(List<Path> disks, int carts) {
         HexFormat hex = HexFormat.of();
         Map<String, List<String>> digests = new TreeMap<>();

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-/** Runs clients that add distinct items to a few carts, and records what became of each item. */
+/** Runs clients that add distinct items to a few carts, and records the outcome for each item. */
 final class CartLoad implements AutoCloseable {
 
     private static final int CARTS = 20;
@@ -55,7 +55,7 @@ final class CartLoad implements AutoCloseable {
         this.pause = pause;
     }
 
-    /** Starts a client that tries each of these nodes once for an item, even one that is down: a client does not know. */
+    /** Starts a client that tries each of these nodes once for an item, even nodes that are down. */
     void through(String... ids) {
         used.addAll(List.of(ids));
         clients.add(CompletableFuture.runAsync(
@@ -67,7 +67,7 @@ final class CartLoad implements AutoCloseable {
                 task -> new Thread(task, "client").start()));
     }
 
-    /** Ends the clients of a node that is to leave: it will refuse all requests. */
+    /** Stops the clients of a node that is about to leave and refuse all requests. */
     void stopThrough(String id) {
         used.remove(id);
     }
@@ -77,7 +77,7 @@ final class CartLoad implements AutoCloseable {
         excusedUntilNanos = System.nanoTime() + time.toNanos();
     }
 
-    /** Adds one item. Returns false if that failed with an excuse: the test has made an outage, or ended these nodes. */
+    /** Adds one item. Returns false after an excused failure: the test has caused an outage, or stopped these nodes. */
     private boolean add(List<String> ids) {
         int number = next.getAndIncrement();
         String item = "item-" + number;
@@ -124,7 +124,7 @@ final class CartLoad implements AutoCloseable {
         return failure != null && failure.getOutcome() == Outcome.OUTCOME_NOT_APPLIED;
     }
 
-    /** Waits until so many more items are acknowledged. */
+    /** Waits until the given number of further items is acknowledged. */
     void awaitMore(int count) {
         int enough = acknowledged.size() + count;
         patiently(count + " writes").until(() -> acknowledged.size() >= enough);
@@ -144,7 +144,7 @@ final class CartLoad implements AutoCloseable {
         report("at the end");
     }
 
-    /** The same after a step of a test, within a time in which the replicas can repair each other. */
+    /** Checks the same after a step of a test, allowing time for the replicas to repair each other. */
     void awaitNothingIsLost(String step) {
         Set<String> expected = Set.copyOf(acknowledged);
         patiently(step)
@@ -191,7 +191,7 @@ final class CartLoad implements AutoCloseable {
                 + " refused without an excuse, 0 lost");
     }
 
-    /** Ends the clients. */
+    /** Stops the clients. */
     void stop() {
         used.clear();
         clients.forEach(CompletableFuture::join);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests changes of members one by one, and ones that go wrong or meet, on real processes and under load. After each step,
- * every node finds every acknowledged write, and no read in between is old. {@code -Dgrowing.members=12} grows further.
+ * Tests single, failing and concurrent changes of members, on real processes and under load. After each step, every
+ * node finds every acknowledged write, and no read in between is stale. {@code -Dgrowing.members=12} grows further.
  */
 @Timeout(1_800)
 class ChangingMembersIT {
@@ -42,7 +42,7 @@ class ChangingMembersIT {
 
     @Test
     @Tag("deep")
-    void changes_abortedOrAtOnce_loseNothing_andARemovedNodeIsRefused() {
+    void changes_abortedOrConcurrent_loseNothing_andARemovedNodeIsRefused() {
         try (Processes cluster = processes()) {
             cluster.found("a", "b", "c");
             underLoad(cluster, (client, adds) -> abortAndOverlap(cluster, client, adds));
@@ -185,7 +185,8 @@ class ChangingMembersIT {
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> admin.members().phase() == Phase.COPYING);
         admin.change(MemberChange.abort()).toCompletableFuture().join();
-        // The process ends only if its node hears of it while it opens. Later, the node stops and the process stays.
+        // The process exits only if its node learns of the removal while opening. Later, the node stops and the process
+        // stays.
         cluster.process(id).awaitOutput(REMOVED + id);
         cluster.kill(id);
     }

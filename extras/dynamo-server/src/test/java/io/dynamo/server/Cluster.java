@@ -5,7 +5,7 @@ import java.util.Set;
 /** The nodes of a cluster of processes or containers, which come and go. */
 interface Cluster {
 
-    /** Returns the ids of the nodes that have begun to serve, and that the test has not ended since. */
+    /** Returns the ids of the nodes that have begun to serve and were not stopped since. */
     Set<String> running();
 
     /** Returns the client of a node that has served at some time. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Help;
 /** Runs a cluster on gRPC in this JVM, and the command line against its first node. */
 record CommandLineCluster(LocalCluster nodes, String seed) implements AutoCloseable {
 
-    /** What a command has returned and printed. */
+    /** The exit code and output of a command. */
     record Run(int exitCode, String out, String err) {}
 
     static CommandLineCluster open(int nodes, DynamoConfig config) {

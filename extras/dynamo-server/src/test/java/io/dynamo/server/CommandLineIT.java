@@ -92,7 +92,7 @@ class CommandLineIT {
 
     @Test
     @Tag("deep")
-    void leave_isPlannedAndMade_andMayBeRepeated() {
+    void leave_isPlannedAndExecuted_andMayBeRepeated() {
         try (CommandLineCluster four = openFilled(4)) {
             assertThat(succeeded(four.run("plan leave d"))).contains("d  ", "COPYING:", "d -> ", " partitions, about ");
             assertThat(succeeded(four.run("plan add e"))).contains("e  not started yet", " -> e: ");
@@ -120,7 +120,7 @@ class CommandLineIT {
 
                 patiently("ready").until(() -> d.health().ready());
                 for (int i = 0; i < KEYS; i++) {
-                    // With R = 1 an owner answers from what it has itself.
+                    // With R = 1 an owner answers from its own data.
                     assertThat(notes(d).get("key" + i, Option.r(1)).siblings()).containsExactly("value");
                 }
             }
@@ -149,7 +149,7 @@ class CommandLineIT {
         }
     }
 
-    /** The client must not take the failure for that of a node, and begin the change again through another one. */
+    /** The client must not mistake this for a node failure and restart the change through another node. */
     @Test
     @Tag("deep")
     void abort_failsTheCommandThatBeganTheChange() {

@@ -34,7 +34,7 @@ final class Containers implements Cluster, AutoCloseable {
     private static final String FIRST = "a";
     private static final int PORT = 7101;
 
-    /** The newest one is the first. */
+    /** Newest first. */
     private final Deque<String> images = new ConcurrentLinkedDeque<>(List.of(new ImageFromDockerfile()
             .withFileFromPath("Dockerfile", Path.of("Dockerfile"))
             .withFileFromPath("conf", Path.of("conf"))
@@ -80,7 +80,7 @@ final class Containers implements Cluster, AutoCloseable {
         }
     }
 
-    /** Without a way out: so Docker publishes the ports for clients in its default network, and they survive a cut. */
+    /** An internal network: Docker then publishes the client ports in its default network, so they survive a cut. */
     private static Network privateNetwork() {
         return Network.builder()
                 .createNetworkCmdModifier(command -> command.withInternal(true))
@@ -105,7 +105,7 @@ final class Containers implements Cluster, AutoCloseable {
         return clients.get(id);
     }
 
-    /** Starts nodes at the same time, on the data that they have, and waits until all nodes are ready. */
+    /** Starts nodes at the same time on their existing data, and waits until all nodes are ready. */
     void start(String... ids) {
         Stream.of(ids).parallel().forEach(id -> {
             Node node = new Node(id);

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Tests five nodes in containers. They join, leave, are killed, stand still, are cut off and get a newer image, while
- * clients write through all of them. After each step, every node finds every acknowledged write.
+ * Tests five nodes in containers. They join, leave, are killed, paused, cut off and upgraded, while clients write
+ * through all of them. After each step, every node finds every acknowledged write.
  */
 @Timeout(600)
 @Tag("deep")
@@ -53,7 +53,7 @@ class ContainersIT {
             cluster.resume("c");
             adds.awaitNothingIsLost("one stands still");
 
-            // They change their network one after the other, so each is alone for a moment and refuses requests.
+            // The nodes change networks one by one, so each is briefly alone and refuses requests.
             cluster.cutOff("d", "f");
             adds.awaitMoreThrough("a", "d");
             cluster.reconnect("d", "f");

@@ -10,7 +10,7 @@ import java.util.List;
 /** Runs the packaged program. */
 final class DynamoJar {
 
-    /** What {@code serve} prints when its node is open. */
+    /** The line that {@code serve} prints when its node is open. */
     static final String OPEN = "is open; Ctrl-C stops it";
 
     private static final Path JAR = Path.of("target", "dynamo.jar").toAbsolutePath();

@@ -57,7 +57,7 @@ class ForgottenNodeIT {
                     DynamoConfig.empty()
                             .with("storage.engine", args[0])
                             .with("storage.rocksdb.path", "data")
-                            // What is tested is not how quick a busy machine is.
+                            // Generous: the machine may be busy.
                             .with("request.timeout", "10s")
                             .with("transport.type", args[1])
                             .with("transport.grpc.port", port));

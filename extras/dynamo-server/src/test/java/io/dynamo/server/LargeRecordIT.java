@@ -38,7 +38,7 @@ class LargeRecordIT {
                     .with("cluster.members." + i + ".port", firstPort + i);
         }
         DynamoConfig config = shared;
-        // Each waits until it is linked, so they have to start together.
+        // Each node waits until it is linked, so they have to start together.
         List<Thread> starts = new ArrayList<>();
         DynamoNode[] opened = new DynamoNode[IDS.size()];
         for (int i = 0; i < IDS.size(); i++) {

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reads, writes and deletes through a remote client with the default quorums. It is the only writer of its keys, so each read
- * has one right answer, and gets no second try.
+ * Reads, writes and deletes through a remote client with the default quorums. It is the only writer of its keys, so
+ * each read has one right answer and is not retried.
  */
 final class MixedLoad implements AutoCloseable {
 

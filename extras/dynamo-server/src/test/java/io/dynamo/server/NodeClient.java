@@ -32,7 +32,7 @@ final class NodeClient implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    /** What a read has found. */
+    /** The result of a read. */
     record Cart(String key, Set<String> items, Seen seen) {
 
         /** Returns the cart of a client that has not read it. */

@@ -26,7 +26,7 @@ class NothingLostIT {
 
     @BeforeAll
     static void found(@TempDir Path directory) {
-        // Longer than the default: a machine that is busy with other things is no fault.
+        // Longer than the default, because the machine may be busy.
         cluster = new Processes(directory, "request.timeout=5s");
         cluster.found(IDS);
     }
@@ -73,7 +73,7 @@ class NothingLostIT {
 
     @Test
     @Tag("deep")
-    void adds_twoOfThreeKilledHalfWay_whatTheThirdRefusedIsNowhere() {
+    void adds_twoOfThreeKilledHalfWay_noRefusedOneIsStored() {
         load.excuseFor(Duration.ofDays(1));
         cluster.kill("b", "c");
         cluster.client("a").awaitHealth(health -> health.getMissingCount() == 2);

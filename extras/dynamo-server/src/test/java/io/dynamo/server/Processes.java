@@ -59,7 +59,7 @@ final class Processes implements Cluster, AutoCloseable {
         Stream.of(ids).forEach(this::awaitServing);
     }
 
-    /** Launches a process with the settings that it had before, on the data that it has. */
+    /** Launches a process with its previous settings and data. */
     ChildProcess launch(String name) {
         processes.put(name, DynamoJar.start(directory, settings.get(name), "serve"));
         return process(name);
@@ -76,7 +76,7 @@ final class Processes implements Cluster, AutoCloseable {
         running.add(id);
     }
 
-    /** Sends SIGKILL to all at once, so that none has time to notice the end of another. */
+    /** Sends SIGKILL to all at once, so that none notices the death of another. */
     void kill(String... names) {
         running.removeAll(List.of(names));
         ChildProcess.kill(Stream.of(names).map(this::process).toList());

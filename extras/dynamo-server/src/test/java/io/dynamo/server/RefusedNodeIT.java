@@ -56,16 +56,16 @@ class RefusedNodeIT {
         cluster.close();
     }
 
-    /** Its place is taken as long as the killed process may still be there. */
+    /** The id stays taken while the killed process may still be alive. */
     @Test
-    void wipedNode_isLetIn_andServesWhatTheOthersHave() throws IOException {
+    void wipedNode_rejoins_andRecoversItsData() throws IOException {
         delete(cluster.data("b"));
 
         assertThat(startAndServeAll()).contains("data was lost");
     }
 
     @Test
-    void nodeWhoseLogWasCut_saysHowMuchIsMissing_andServesWhatTheOthersHave() throws IOException {
+    void truncatedLog_nodeReportsTheLoss_andRecoversItsData() throws IOException {
         Path log = lastLog();
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
             channel.truncate(channel.size() / 2);
@@ -75,7 +75,7 @@ class RefusedNodeIT {
 
     /** Without the sequence file the node cannot tell which writes are missing. */
     @Test
-    void nodeWhoseSequenceFileIsGone_doesNotServe_untilItIsBack(@TempDir Path elsewhere) throws IOException {
+    void missingSequenceFile_nodeDoesNotServeUntilItIsRestored(@TempDir Path elsewhere) throws IOException {
         Path file = cluster.data("b").resolve("sequence");
         Path moved = Files.move(file, elsewhere.resolve("sequence"));
 
@@ -89,7 +89,7 @@ class RefusedNodeIT {
 
     /** The copy alone looks valid: only the other nodes know that it is outdated. */
     @Test
-    void nodeOnAnOlderCopyOfItsDirectory_copiesMissingDataFromTheOthers(@TempDir Path elsewhere) throws IOException {
+    void restoredDirectory_nodeRecoversTheMissingData(@TempDir Path elsewhere) throws IOException {
         Path copy = elsewhere.resolve("copy");
         copy(cluster.data("b"), copy);
         cluster.start("b");

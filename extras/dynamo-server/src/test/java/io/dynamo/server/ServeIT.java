@@ -63,7 +63,7 @@ class ServeIT {
 
     @Test
     @Tag("deep")
-    void serve_withWrongSettings_namesEachWithItsPlace() throws IOException {
+    void serve_withWrongSettings_namesEachWithItsOrigin() throws IOException {
         Files.writeString(directory.resolve("wrong.conf"), "dynamo {\n  quorom.n = 3\n}\n");
 
         assertThat(output(1, List.of("seed=1"), "serve", "--config", "wrong.conf", "-Ddynamo.quorum.r=x"))
@@ -104,7 +104,7 @@ class ServeIT {
                 prefix + ".tls.cert=" + own.cert(), prefix + ".tls.key=" + own.key(), prefix + ".tls.trust=" + trust);
     }
 
-    /** Runs the program to its end, which must come with this code and without a stack trace. */
+    /** Runs the program, which must exit with this code and without a stack trace. */
     private String output(int exitCode, List<String> settings, String... arguments) {
         try (ChildProcess program = DynamoJar.start(directory, settings, arguments)) {
             assertThat(program.exitCode()).as(program::output).isEqualTo(exitCode);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class FreePortsTest {
 
     @Test
-    void twoJvms_neverGetTheSamePort_evenIfNobodyListensOnItYet() {
+    void twoJvms_neverGetTheSamePort_evenBeforeItIsBound() {
         List<FreePorts> jvms = List.of(new FreePorts(), new FreePorts());
         List<Integer> ports = new ArrayList<>();
 
@@ -26,7 +26,7 @@ class FreePortsTest {
     }
 
     @Test
-    void portInUse_isLeftOut() throws IOException {
+    void portInUse_isSkipped() throws IOException {
         FreePorts ports = new FreePorts();
         int next = ports.take(1) + 1;
 

@@ -15,7 +15,7 @@ class CartContextTest {
     private static final CartContext SEEN = new CartContext(Context.ofBytes(new byte[] {1, 2, 3, -4}), CART);
 
     @Test
-    void text_readBack_isTheSame() {
+    void text_roundTrips() {
         assertThat(CartContext.parse("alice", SEEN.toText("alice"))).isEqualTo(SEEN);
         CartContext blind = new CartContext(Context.none(), AddWinsCart.EMPTY);
         assertThat(CartContext.parse("alice", blind.toText("alice"))).isEqualTo(blind);
@@ -27,12 +27,12 @@ class CartContextTest {
     }
 
     @Test
-    void text_changedAtAnyPlaceOrCut_isRefused() {
+    void text_changedOrTruncated_isRefused() {
         String text = SEEN.toText("alice");
         for (int i = 0; i < text.length(); i++) {
             char other = text.charAt(i) == 'A' ? 'B' : 'A';
             refused("alice", text.substring(0, i));
-            // The last character may hold bits that mean nothing.
+            // The last character may hold unused bits.
             if (i < text.length() - 1) {
                 refused("alice", text.substring(0, i) + other + text.substring(i + 1));
             }

@@ -80,7 +80,7 @@ class CartPageIT {
                 .limit(Tier.size(2, 4));
     }
 
-    /** Where {@code .ci/setup} looks for it, too. */
+    /** The same places as in {@code .ci/setup}. */
     private static Path require(String command) {
         for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
             Path found = Path.of(directory, command);
@@ -110,7 +110,7 @@ class CartPageIT {
     @ParameterizedTest
     @MethodSource("screens")
     @Tag("nightly")
-    void bothSidesOfAnOldContext_becomeSiblingsAndMerge(int width, int height, ColorScheme scheme) {
+    void twoWritesOnOneContext_becomeSiblingsAndMerge(int width, int height, ColorScheme scheme) {
         String name = width + "-" + scheme.name().toLowerCase(java.util.Locale.ROOT);
         try (BrowserContext context = context(width, height, scheme)) {
             Page page = open(context, "/?cart=" + name);
@@ -164,11 +164,11 @@ class CartPageIT {
         assertThat(faults).isEmpty();
     }
 
-    /** A stopped node misses writes; the other nodes hand them over when it returns. */
+    /** A stopped node misses writes; the other nodes hand them off when it returns. */
     @ParameterizedTest
     @MethodSource("screens")
     @Tag("nightly")
-    void stoppedNode_isMissedWritesWhatItMisses_andGetsItWhenItIsStarted(int width, int height, ColorScheme scheme) {
+    void stoppedNode_getsItsMissedWritesWhenStarted(int width, int height, ColorScheme scheme) {
         String name = width + "-" + scheme.name().toLowerCase(java.util.Locale.ROOT);
         try (BrowserContext context = context(width, height, scheme)) {
             Page page = open(context, "/?cart=away-" + name);
@@ -281,7 +281,7 @@ class CartPageIT {
     }
 
     @Test
-    void writeThatFails_tellsTheShopperAndKeepsTheCart() {
+    void failedWrite_showsAnErrorAndKeepsTheCart() {
         try (BrowserContext context = context(390, 844, ColorScheme.LIGHT)) {
             Page page = open(context, "/?cart=fails");
             page.route("**/items?node=*", route -> route.fulfill(refusal(1, "UNKNOWN")));
@@ -302,7 +302,7 @@ class CartPageIT {
     }
 
     @Test
-    void pageOpenedTooEarly_saysSoAndReadsByItselfOnceTheNodeIsReady() {
+    void pageOpenedTooEarly_showsANotice_andLoadsOnceTheNodeIsReady() {
         try (BrowserContext context = context(1280, 800, ColorScheme.LIGHT)) {
             context.route("**/carts/early?node=*", route -> route.fulfill(refusal(0, "NOT_APPLIED")));
             Page page = open(context, "/?cart=early");
@@ -330,7 +330,7 @@ class CartPageIT {
         return (int) page.evaluate("Math.round(scrollY)");
     }
 
-    /** As the service answers when two of three nodes are silent. */
+    /** The service's answer when two of three nodes are silent. */
     private static Route.FulfillOptions refusal(int acknowledged, String outcome) {
         return new Route.FulfillOptions()
                 .setStatus(503)
@@ -377,7 +377,7 @@ class CartPageIT {
         return page;
     }
 
-    /** Nothing sticks out of the window, and every control is big enough to hit. */
+    /** Checks that nothing overflows the window, and that every control is big enough to hit. */
     private static void assertFitsAndIsReachable(Page page) {
         page.locator(".requests summary").click();
         assertThat(page.locator("#requests > li").first()).containsText("POST");

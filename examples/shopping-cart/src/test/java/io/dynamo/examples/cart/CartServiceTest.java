@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the REST interface on three real nodes in this process. */
 class CartServiceTest {
 
-    // Wide, because other work may hold the machine; the one test about time has its own.
+    // Generous, because the machine may be busy; the one test of timeouts sets its own.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static LocalNodes nodes;
@@ -112,7 +112,7 @@ class CartServiceTest {
     }
 
     @Test
-    void delete_onOldContext_removesOnlyWhatWasSeen() {
+    void delete_onOldContext_removesOnlySeenAdds() {
         String old = rest.add("seen", "a", "pen", 1).context();
         rest.add("seen", "b", "pen", 5);
         Answer removed = rest.delete("/carts/seen/items/pen?node=c&context=" + old);
@@ -141,7 +141,7 @@ class CartServiceTest {
     }
 
     @Test
-    void delete_skuThatIsNotThere_writesNothing() {
+    void delete_absentSku_writesNothing() {
         Answer answer = rest.delete("/carts/never/items/pen");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.siblings()).isZero();
@@ -186,7 +186,7 @@ class CartServiceTest {
                 "[1]|body|[1]|JSON object",
                 "{'sku':'pen','quantity':1} x|body|Unrecognized token|JSON object",
             })
-    void post_badInput_is400NamingFieldValueAndWhatIsAllowed(String body, String field, String value, String allowed) {
+    void post_badInput_is400NamingFieldValueAndAllowedValues(String body, String field, String value, String allowed) {
         Answer answer = rest.post("/carts/bad/items", body.replace('\'', '"'));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.response().headers().firstValue("Content-Type")).contains(Problem.CONTENT_TYPE);
@@ -292,7 +292,7 @@ class CartServiceTest {
     }
 
     @Test
-    void stoppedNode_isToldApart_andComesBackWithWhatItHad() {
+    void stoppedNode_is503_andRestartsWithItsData() {
         try (LocalNodes own = LocalNodes.open(DynamoConfig.empty());
                 CartServer alone = CartServer.start(own, TIMEOUT, "127.0.0.1", 0)) {
             RestClient client = new RestClient(alone.port());
@@ -363,7 +363,7 @@ class CartServiceTest {
         }
     }
 
-    /** Sends a request as it stands, which the JDK's client would not do with these headers; returns the status. */
+    /** Sends a raw request, as the JDK's client refuses these headers, and returns the status. */
     private static int raw(String method, String path, String... headers) throws IOException {
         String body = "{\"sku\":\"pen\",\"quantity\":1}";
         String host = Stream.of(headers).anyMatch(line -> line.startsWith("Host:")) ? "" : "Host: localhost\r\n";
@@ -379,7 +379,7 @@ class CartServiceTest {
     }
 
     @Test
-    void changes_ofPagesOfOtherSites_areRefused() throws IOException {
+    void crossSiteChanges_areRefused() throws IOException {
         String port = ":" + server.port();
         String items = "/carts/foreign/items";
         assertThat(raw("POST", items, "Origin: http://evil.example")).isEqualTo(403);
@@ -406,7 +406,7 @@ class CartServiceTest {
     }
 
     @Test
-    void bodiesThatAreNeverCompleted_stopNobody() throws IOException {
+    void unfinishedBodies_blockNoOtherClient() throws IOException {
         List<Socket> half = new ArrayList<>();
         try {
             for (int i = 0; i < 300; i++) {

@@ -48,14 +48,14 @@ class CartsTest {
     private final Carts carts = new Carts(store(), TIMEOUT, () -> nanos);
 
     @Test
-    void remove_withoutContext_readsChangesAndReadsAgainInOneTimeout() {
+    void remove_withoutContext_sharesOneTimeoutAmongItsSteps() {
         updated.complete(Optional.of(AddWinsCart.EMPTY));
         carts.remove("x", "pen", Optional.empty());
         assertThat(calls).containsExactly("get 900", "update 500", "get 100");
     }
 
     @Test
-    void delete_ofACartThatCannotBeRead_succeeds() {
+    void delete_unreadableCart_succeeds() {
         unreadable = new ValueException("the codec failed", new IllegalStateException(), Context.none(), List.of());
         assertThat(carts.delete("x").items()).isEmpty();
         assertThat(calls).containsExactly("get 900", "delete 500");
@@ -68,20 +68,20 @@ class CartsTest {
     }
 
     @Test
-    void add_afterASlowUpdate_readsBackInWhatIsLeft() {
+    void add_afterASlowUpdate_readsBackInTheRemainingTime() {
         updated.complete(Optional.of(AddWinsCart.EMPTY));
         carts.add("x", "pen", 1, Optional.empty());
         assertThat(calls).containsExactly("update 900", "get 500");
     }
 
     @Test
-    void add_onAContext_sharesTheTimeAsWell() {
+    void add_onAContext_sharesTheTimeoutToo() {
         carts.add("x", "pen", 1, Optional.of(new CartContext(Context.none(), AddWinsCart.EMPTY)));
         assertThat(calls).containsExactly("put 900", "get 500");
     }
 
     @Test
-    void step_thatBeginsTooLate_stillGetsAMoment() {
+    void step_afterTheDeadline_getsTheMinimumTimeout() {
         nanos = -TIMEOUT.toNanos();
         updated.complete(Optional.of(AddWinsCart.EMPTY));
         Carts late = new Carts(store(), STEP.dividedBy(2), () -> nanos);
@@ -97,7 +97,7 @@ class CartsTest {
                 .hasMessage("update of cart x was not acknowledged within 1 ms");
     }
 
-    /** Every call takes 400 ms, finds a pen, and is noted with the limit it was given. */
+    /** Every call takes 400 ms, finds a pen, and is recorded with its timeout. */
     @SuppressWarnings("unchecked")
     private Store<AddWinsCart> store() {
         AddWinsCart pen = AddWinsCart.EMPTY.add("pen", 1).stamp(1, 1);

@@ -26,7 +26,7 @@ class ClusterIT {
     @TempDir
     private Path directory;
 
-    // Long enough to tell a request that lasts too long from a machine that is slow.
+    // Long enough to distinguish an overrunning request from a slow machine.
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private ThreeProcesses cluster;
@@ -62,7 +62,7 @@ class ClusterIT {
 
     @Test
     @Tag("nightly")
-    void writes_withTwoOfThreeDead_failInTimeAndSayWhatIsKnown() {
+    void writes_withTwoOfThreeDead_failInTimeWithAnOutcome() {
         add("before", IDS, 3);
         Answer seen = cluster.client("a").get("/carts/" + CART);
         cluster.kill("b");
@@ -89,7 +89,7 @@ class ClusterIT {
 
     @Test
     @Tag("nightly")
-    void writes_withTwoOfThreeSilent_failInTimeAndSayWhatIsKnown() {
+    void writes_withTwoOfThreeSilent_failInTimeWithAnOutcome() {
         add("before", IDS, 3);
         Answer seen = cluster.client("a").get("/carts/" + CART);
         cluster.silence("b");
@@ -117,7 +117,7 @@ class ClusterIT {
         }
     }
 
-    /** Distinct items, each first at another node, at the next one if that fails. */
+    /** Adds distinct items through the nodes in turn, moving on to the next node after a failure. */
     private void add(String name, List<String> ids, int count) {
         for (int i = 0; i < count; i++) {
             String sku = name + "-" + i;

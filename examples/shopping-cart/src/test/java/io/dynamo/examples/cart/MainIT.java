@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("deep")
 class MainIT {
 
-    // What the JVM makes of SIGTERM: 128 + 15.
+    // The JVM's exit code after SIGTERM: 128 + 15.
     private static final int ENDED_BY_SIGNAL = 143;
     private static final List<String> IDS = List.of("a", "b", "c");
 
@@ -70,7 +70,7 @@ class MainIT {
     }
 
     @Test
-    void grpcBetweenTheLocalNodes_isASettingAway() {
+    void localNodes_useGrpcWithOneSetting() {
         int port = FreePorts.inARow(3);
         List<String> settings = List.of("-Ddynamo.transport.type=grpc", "-Ddynamo.transport.grpc.port=" + port);
         try (ServiceProcess service = ServiceProcess.start(directory, settings, "--port", "0")) {
@@ -120,7 +120,7 @@ class MainIT {
     }
 
     @Test
-    void portInUse_isToldInOneLine_exits1() {
+    void portInUse_isReportedInOneLine_exits1() {
         try (ServiceProcess first = ServiceProcess.start(directory, List.of(), "--port", "0")) {
             String port = "" + first.port();
             try (ServiceProcess second = ServiceProcess.start(directory, List.of(), "--port", port)) {

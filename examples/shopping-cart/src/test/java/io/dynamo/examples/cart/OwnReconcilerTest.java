@@ -69,7 +69,7 @@ class OwnReconcilerTest {
         for (long seed = 1; seed <= 20; seed++) {
             assertThat(lostWishes(seed, UNION)).as("seed %d", seed).isEmpty();
         }
-        // The seed alone replays what went wrong.
+        // The seed is enough to replay the failure.
         long found = firstSeedThatLoses(LONGER, 20);
         assertThat(lostWishes(found, LONGER))
                 .isEqualTo(lostWishes(found, LONGER))
@@ -85,7 +85,10 @@ class OwnReconcilerTest {
         throw new AssertionError("no seed up to " + seeds + " loses a wish");
     }
 
-    /** Thirty wishes through three nodes, one of which is cut off now and then; what was acknowledged and is gone in the end. */
+    /**
+     * Adds thirty wishes through three nodes, one of which is cut off now and then. Returns the acknowledged wishes
+     * that were lost.
+     */
     private static Set<String> lostWishes(long seed, Reconciler<TreeSet<String>> merge) {
         SimulatedCluster cluster = new SimulatedCluster(seed, SimulationProfile.calm());
         cluster.settle();

@@ -21,7 +21,7 @@ final class RestClient {
 
     private final String origin;
 
-    /** An answer with its body as JSON; missing if it is none. */
+    /** A response with its JSON body, which is a missing node if the body is not JSON. */
     record Answer(int status, HttpResponse<String> response, JsonNode json) {
         Map<String, Integer> items() {
             return RestClient.items(json.path("items"));

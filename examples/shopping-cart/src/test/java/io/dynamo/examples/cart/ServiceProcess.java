@@ -18,7 +18,7 @@ final class ServiceProcess extends ChildProcess {
         super(directory, interruptible(java(arguments)));
     }
 
-    /** Starts it in a directory, with settings given as {@code -D...} and arguments. */
+    /** Starts the service in a directory, with settings given as {@code -D...} and arguments. */
     static ServiceProcess start(Path directory, List<String> settings, String... arguments) {
         assertThat(JAR).as("mvn package makes it").exists();
         List<String> all = new ArrayList<>(settings);

@@ -19,7 +19,7 @@ final class ThreeProcesses implements AutoCloseable {
     private final Map<String, ServiceProcess> processes = new ConcurrentSkipListMap<>();
     private final Map<String, RestClient> clients = new ConcurrentSkipListMap<>();
 
-    /** Starts all; more settings are given as {@code -D...}. */
+    /** Starts all processes; more settings are given as {@code -D...}. */
     ThreeProcesses(Path directory, String... more) {
         this.directory = directory;
         this.more = List.of(more);
@@ -55,7 +55,7 @@ final class ThreeProcesses implements AutoCloseable {
         processes.get(id).close();
     }
 
-    /** It is there and says nothing. */
+    /** Pauses a process: it keeps its ports and answers nothing. */
     void silence(String id) {
         processes.get(id).signal("STOP");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that end neither their requests nor the answers fill no heap, however large those are. */
+/** Clients that neither finish their requests nor read the responses cannot fill the heap. */
 @Tag("nightly")
 class UnfinishedRequestsIT {
 
@@ -30,7 +30,7 @@ class UnfinishedRequestsIT {
     @TempDir
     private Path directory;
 
-    /** One connection, and what it has yet to send. */
+    /** One connection and its unsent bytes. */
     private record Stranger(SocketChannel channel, ByteBuffer request) {
 
         static Stranger connect(int port, byte[] request) throws IOException {
@@ -45,19 +45,19 @@ class UnfinishedRequestsIT {
             try {
                 var unused = channel.write(request);
             } catch (IOException e) {
-                // Refused, and rightly so.
+                // The server may refuse the request.
                 request.position(request.limit());
             }
         }
     }
 
     @Test
-    void largeBodies_thatAreNeverCompleted_stopNobody() throws IOException {
+    void largeUnfinishedBodies_blockNoOtherClient() throws IOException {
         assertSurvives("POST /carts/x/items" + HOST + "Content-Length: 1900000\r\n\r\n" + "x".repeat(1_800_000));
     }
 
     @Test
-    void largeAnswers_thatNobodyReads_stopNobody() throws IOException {
+    void largeUnreadResponses_blockNoOtherClient() throws IOException {
         assertSurvives("GET /carts/large" + HOST + "\r\n");
     }
 

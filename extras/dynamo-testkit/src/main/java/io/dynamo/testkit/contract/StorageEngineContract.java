@@ -45,7 +45,7 @@ public abstract class StorageEngineContract extends StorageEngineConcurrencyCont
     }
 
     @Test
-    void valuesThatWereGivenOrTaken_areNeverChanged() {
+    void valueArrays_areNeverModified() {
         byte[] taken = bytes("first");
         write(new WriteBatch().put(KeySpace.RECORDS, bytes("a"), taken));
         put("b", "other");
@@ -168,7 +168,7 @@ public abstract class StorageEngineContract extends StorageEngineConcurrencyCont
     }
 
     @Test
-    void synced_neverFalls_andGrowsWithWhatIsSynced_ifItIsCounted() {
+    void syncedCount_ifSupported_neverFalls_andGrowsWithSyncedWrites() {
         long before = engine.durableSequence();
         for (int i = 0; i < 10; i++) {
             write(engine, new WriteBatch().put(KeySpace.RECORDS, bytes("k" + i), EMPTY), Durability.SYNC);
@@ -310,7 +310,7 @@ public abstract class StorageEngineContract extends StorageEngineConcurrencyCont
     }
 
     @Test
-    void checkpoint_opens_withTheStateOfThatTime() {
+    void checkpoint_opensAsASnapshot() {
         Path copy = temporary.resolve("copy");
         put("a", "1");
         if (!persistent()) {

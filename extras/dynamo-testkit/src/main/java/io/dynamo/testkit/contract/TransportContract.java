@@ -85,7 +85,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void frames_ofMixedSizes_neverRunTogether() throws Exception {
+    void frames_ofMixedSizes_keepTheirBoundaries() throws Exception {
         Node a = start("a");
         Node b = start("b");
         deliver(a, b, marked(0, 16));
@@ -177,7 +177,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void send_evenToItself_neverCallsTheReceiverInPlace() throws Exception {
+    void send_evenToItself_neverCallsTheReceiverInline() throws Exception {
         AtomicInteger nested = new AtomicInteger();
         CountDownLatch hops = new CountDownLatch(50);
         Node[] self = new Node[1];
@@ -199,7 +199,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void start_withPortZero_returnsThePortReallyBound() throws Exception {
+    void start_withPortZero_returnsTheBoundPort() throws Exception {
         Node a = start("a");
         Node b = start("b");
         assertThat(a.address.port()).isPositive();
@@ -248,7 +248,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void send_toAStalledReceiver_isRefusedInTheEndAndGoesOnLater() throws Exception {
+    void send_toAStalledReceiver_isEventuallyRefused_andResumesLater() throws Exception {
         CountDownLatch stalled = new CountDownLatch(1);
         Inbox received = new Inbox();
         Node slow = start("slow", frame -> {

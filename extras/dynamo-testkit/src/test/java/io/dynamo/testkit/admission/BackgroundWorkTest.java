@@ -24,7 +24,7 @@ class BackgroundWorkTest {
                 .orElseThrow();
     }
 
-    /** Three nodes of which c is down; it has missed so many keys of a of 1 KiB. */
+    /** Starts three nodes; c is down and has missed the given number of 1 KiB writes through a. */
     private static TestCluster owing(int keys, String... settings) {
         TestCluster cluster = TestCluster.of(3, settings);
         cluster.kill("c");
@@ -36,7 +36,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void handingOver_isSeenToGoOn() {
+    void handoff_isReportedAsBackgroundWork() {
         try (TestCluster cluster = owing(20)) {
             assertThat(work(cluster, "a", Kind.HANDOFF)).isEqualTo(new Work(Kind.HANDOFF, 0, 20));
 
@@ -52,7 +52,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void comparing_andCatchingUp_areSeen() {
+    void antiEntropyAndRecovery_areReportedAsBackgroundWork() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
             assertThat(work(cluster, "a", Kind.RECOVERY)).isEqualTo(new Work(Kind.RECOVERY, 8, 0));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -72,7 +72,7 @@ class BackgroundWorkTest {
     }
 
     @Test
-    void requestsThatTakeTooLong_comeFirst_andHandingOverEndsAllTheSame() {
+    void slowRequests_throttleHandoff_butDoNotStopIt() {
         try (TestCluster cluster = owing(1_000, "hints.rate", "100KiB", "background.p99-max", "1ms")) {
             cluster.network.slow(
                     message -> message.touches("a"), Duration.ofMillis(2).toNanos());

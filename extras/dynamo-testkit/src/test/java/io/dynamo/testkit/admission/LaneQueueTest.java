@@ -23,7 +23,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /**
- * The queue of a lane is limited for requests of other nodes: beyond it reads are rejected, and writes are sent again.
+ * A lane queues a limited number of requests from other nodes. Beyond that, reads are rejected and writes are resent.
  */
 class LaneQueueTest {
 
@@ -73,7 +73,7 @@ class LaneQueueTest {
     }
 
     @Test
-    void replicaWrite_laneIsFull_isDroppedAndComesAgain() {
+    void replicaWrite_laneIsFull_isDroppedAndResent() {
         try (TestCluster cluster = cluster(2)) {
             cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
             List<CompletableFuture<WriteResult>> puts =
@@ -100,7 +100,7 @@ class LaneQueueTest {
                     send(i -> cluster.text("d").async().put(key, "v" + i, Context.none()));
             String coordinator =
                     cluster.network.sent(CoordinatePutRequest.class).get(0).to();
-            // Each frame twice: of some writes only one copy gets in, and the other must not be refused.
+            // Each frame arrives twice. For some writes only one copy is queued, and the other must not be refused.
             whileBusy(cluster, coordinator, key, 2);
 
             cluster.time.run(Duration.ofMillis(300));
@@ -115,7 +115,7 @@ class LaneQueueTest {
     }
 
     @Test
-    void answers_laneIsFullerThanTheNodesOwnOperationsMakeIt_areDropped() {
+    void answers_beyondTheLimitOfOperations_areDropped() {
         try (TestCluster cluster = cluster(2)) {
             cluster.network.hold(message -> isRequest(message, "a", GetReplicaResponse.class));
             CompletableFuture<ReadResult<String>> result =
@@ -135,7 +135,7 @@ class LaneQueueTest {
         try (TestCluster cluster = cluster(2)) {
             cluster.network.hold(message -> isRequest(message, "a", Handshake.class));
             cluster.time.run(Duration.ofMillis(1_100));
-            // A member's directory id is read while it is judged: there the control lane is busy.
+            // The control lane is busy while it reads a member's directory id to check it.
             cluster.engine("a").duringNextRead(() -> cluster.network.deliverHeld(50));
 
             cluster.time.run(Duration.ofMillis(1_100));
@@ -145,7 +145,7 @@ class LaneQueueTest {
         }
     }
 
-    /** Delivers what is held while the lane of a key runs a task. */
+    /** Delivers the held messages while the lane of a key runs a task. */
     private static void whileBusy(TestCluster cluster, String node, String key, int times) {
         cluster.engine(node).duringNextRead(() -> cluster.network.deliverHeld(times));
         cluster.held(node, cluster.keyNextTo(key));

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class OperationLimitTest {
 
     @Test
-    void operation_beyondTheLimit_isShedAtOnceWithAHint_whateverItsKind() {
+    void anyOperation_beyondTheLimit_isShedWithARetryDelay() {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "4")) {
             cluster.network.lose(message -> true);
             List<CompletableFuture<WriteResult>> puts = puts(cluster, 4);
@@ -58,7 +58,7 @@ class OperationLimitTest {
     }
 
     @Test
-    void operation_thatEnded_makesRoom() {
+    void finishedOperation_freesItsSlot() {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "4")) {
             for (int round = 0; round < 3; round++) {
                 cluster.network.lose(message -> true);
@@ -86,7 +86,7 @@ class OperationLimitTest {
     }
 
     @Test
-    void update_holdsOnePlace_fromItsTurnToItsEnd() {
+    void update_holdsOneSlot_whileItRuns() {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "1")) {
             cluster.text("a").update("k", old -> Optional.of("one"));
             assertThat(join(cluster, cluster.text("a").async().update("k", old -> old.map(was -> was + " two"))))
@@ -114,7 +114,7 @@ class OperationLimitTest {
     }
 
     @Test
-    void callback_callsTheNextOperation_atTheLimit() {
+    void callback_atTheLimit_canStartTheNextOperation() {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "1")) {
             AsyncStore<String> store = cluster.text("a").async();
 
@@ -130,7 +130,7 @@ class OperationLimitTest {
     }
 
     @Test
-    void repeat_thatIsShed_isUnknown() {
+    void shedRetry_isUnknown() {
         try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "2")) {
             WriteId id = new WriteId(1_700_000_000_000L, 7);
             cluster.text("a").put("k", "one", Context.none(), Option.retryOf(id));
@@ -181,7 +181,7 @@ class OperationLimitTest {
     }
 
     @Test
-    void copyOfAForwardedWriteThatWasApplied_isShed_butNotDenied() {
+    void duplicateOfAnAppliedForwardedWrite_isShed_butNeverNotApplied() {
         try (TestCluster cluster = TestCluster.unstarted(4)) {
             for (String id : List.of("a", "b", "c")) {
                 cluster.start(id, "limits.in-flight", "1");

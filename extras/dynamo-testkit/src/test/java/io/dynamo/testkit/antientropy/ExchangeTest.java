@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Anti-entropy makes two owners of a partition equal without any read, and costs little if they are (Dynamo §4.7; traps
- * T9, T10).
+ * Anti-entropy makes two owners of a partition equal without any read, and costs little if they already are (Dynamo
+ * §4.7; traps T9, T10).
  */
 class ExchangeTest {
 
@@ -50,7 +50,7 @@ class ExchangeTest {
         return StoredKey.of("notes", bytes(key), 2).partition();
     }
 
-    /** Gives a node a record that the other has not. */
+    /** Gives a node a record that the other one lacks. */
     private static void give(TestCluster cluster, String id, String key, VersionSet set) {
         String other = id.equals("a") ? "b" : "a";
         cluster.tell(other, id, new PutReplicaRequest("notes", bytes(key), set, false));
@@ -75,7 +75,7 @@ class ExchangeTest {
     }
 
     @Test
-    void equalReplicas_needOneQuestionAndOneAnswer() {
+    void equalReplicas_needOneRoundTrip() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             give(cluster, "b", "one", write(1, "x"));
@@ -91,7 +91,7 @@ class ExchangeTest {
     }
 
     @Test
-    void whatTheAskerLacks_comes_andOnlyThat() {
+    void initiatorBehind_pullsOnlyTheMissingRecords() {
         try (TestCluster cluster = two()) {
             give(cluster, "b", "one", write(1, "x"));
             int puts = sent(cluster, PutReplicaRequest.class);
@@ -108,7 +108,7 @@ class ExchangeTest {
     }
 
     @Test
-    void whatTheOtherLacks_goes_andNothingComes() {
+    void responderBehind_getsTheMissingRecords_andSendsNone() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             int puts = sent(cluster, PutReplicaRequest.class);
@@ -125,7 +125,7 @@ class ExchangeTest {
     }
 
     @Test
-    void whereBothLackSomething_bothEndWithAll_inOnePass() {
+    void bothBehind_convergeInOnePass() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             give(cluster, "b", "one", write(2, "y"));
@@ -170,7 +170,7 @@ class ExchangeTest {
     }
 
     @Test
-    void lossOfHalfTheFrames_onlyMakesItSlower() {
+    void lossOfHalfTheFrames_onlyDelaysTheExchange() {
         try (TestCluster cluster = two()) {
             for (int i = 0; i < 20; i++) {
                 give(cluster, i % 2 == 0 ? "a" : "b", "key" + i, write(i + 1, "x"));
@@ -189,7 +189,7 @@ class ExchangeTest {
     }
 
     @Test
-    void silence_isGivenUp_andIsNeverComplete() {
+    void silentPeer_exchangeIsAbandonedAsIncomplete() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             cluster.network.lose(message -> message.is(CompareRecordResponse.class));
@@ -205,7 +205,7 @@ class ExchangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void digestThatRots_isMendedByTheComparisonThatFindsIt(String rotten) {
+    void corruptDigest_isRepairedByTheExchange(String rotten) {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             give(cluster, "b", "one", write(1, "x"));
@@ -221,7 +221,7 @@ class ExchangeTest {
     }
 
     @Test
-    void digestOfARecordThatIsGone_goesToo() {
+    void orphanedDigest_isDeleted() {
         try (TestCluster cluster = two()) {
             give(cluster, "a", "one", write(1, "x"));
             byte[] key = cluster.engine("a").entries(KeySpace.RECORDS).get(0).getKey();
@@ -248,7 +248,7 @@ class ExchangeTest {
     }
 
     @Test
-    void pairs_compareByThemselves_andTheFirstOfTheListAsks() {
+    void owners_exchangePeriodically_andTheFirstInTheListInitiates() {
         try (TestCluster cluster = two("anti-entropy.interval", "10s")) {
             give(cluster, "b", "one", write(1, "x"));
 
@@ -265,7 +265,7 @@ class ExchangeTest {
     }
 
     @Test
-    void off_isOff() {
+    void antiEntropyOff_startsNoExchange() {
         try (TestCluster cluster = two()) {
             give(cluster, "b", "one", write(1, "x"));
             cluster.time.run(LONG);
@@ -288,7 +288,7 @@ class ExchangeTest {
 
     /** d differences among n keys: O(d log n) digests, and d records. */
     @Test
-    void fewDifferencesAmongMany_needFewDigests_andAsManyRecordsAsDiffer() {
+    void fewDifferences_sendFewDigests_andOnlyTheDifferingRecords() {
         int n = 5_000;
         for (int d : new int[] {1, 10}) {
             try (TestCluster cluster = two()) {
@@ -306,7 +306,7 @@ class ExchangeTest {
 
                 assertThat(first.repaired() + second.repaired()).isEqualTo(d);
                 assertThat(sent(cluster, PutReplicaRequest.class) - puts).isEqualTo(d);
-                // 16 at each of two levels, and a leaf of at most 64 records and a sixteenth of slack.
+                // 16 digests at each of two levels, and a leaf of at most 64 records plus a sixteenth.
                 assertThat(first.hashes() + second.hashes()).isLessThan(d * (16L * 2 + 64 + 4) + 40);
                 assertThat(sent(cluster, SubtreesRequest.class)).isPositive();
             }
@@ -314,7 +314,7 @@ class ExchangeTest {
     }
 
     @Test
-    void clientsWriteOn_whileOwnersAreCompared() {
+    void writes_continueDuringAnExchange() {
         try (TestCluster cluster = two("anti-entropy.interval", "1s")) {
             for (int i = 0; i < 30; i++) {
                 cluster.text("a").put("key" + i % 5, "value" + i, Context.none());

@@ -57,7 +57,7 @@ class ClusterAdminTest {
 
     @Test
     @Tag("deep")
-    void idOfARemovedNode_isNotUsedAgain() {
+    void idOfARemovedNode_isNotReused() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             cluster.remove("b");
             assertThatThrownBy(() -> cluster.node("b")).hasMessageContaining("was removed");
@@ -67,7 +67,7 @@ class ClusterAdminTest {
     }
 
     @Test
-    void changeThatCannotEnd_failsWhenItsNodeIsClosed() {
+    void stuckChange_failsWhenItsNodeIsClosed() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             cluster.kill("b");
             CompletableFuture<Membership> change =
@@ -84,7 +84,7 @@ class ClusterAdminTest {
 
     /** Choosing the next owners of a large ring takes seconds. */
     @Test
-    void node_thatComputesTheNextState_linksAndServesMeanwhile() {
+    void node_whileComputingTheNextState_linksAndServes() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             EmbeddedNode a = (EmbeddedNode) cluster.node("a");
             CompletableFuture<Void> computing = new CompletableFuture<>();
@@ -108,7 +108,7 @@ class ClusterAdminTest {
         }
     }
 
-    /** Too few members stay for W, and no fallback can stand in for the successor. */
+    /** Too few members remain for W, and the successor has no fallback. */
     @ParameterizedTest
     @CsvSource({"1, b", "2, c"})
     @Tag("deep")
@@ -150,7 +150,7 @@ class ClusterAdminTest {
     }
 
     @Test
-    void nodeThatIsAskedToLeave_answersWithTheOthers() {
+    void leave_throughTheLeavingNode_returnsTheRemainingMembers() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             Membership left = cluster.node("c")
                     .admin()
@@ -164,7 +164,7 @@ class ClusterAdminTest {
     }
 
     @Test
-    void plan_saysWhatMoves_andChangesNothing() {
+    void plan_listsTheMoves_andChangesNothing() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             DynamoNode node = cluster.node("a");
             Membership plan = node.admin()
@@ -195,7 +195,7 @@ class ClusterAdminTest {
     }
 
     @Test
-    void join_thatCannotHappen_isRefusedAtOnce() {
+    void impossibleJoin_isRefusedAtOnce() {
         try (LocalCluster cluster = DynamoNode.local(2, DynamoConfig.empty().with("cluster.partitions", 2))) {
             assertThat(cluster.node("a").admin().change(MemberChange.join("c")))
                     .failsWithin(Duration.ofSeconds(30))

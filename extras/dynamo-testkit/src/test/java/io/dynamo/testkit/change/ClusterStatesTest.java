@@ -29,7 +29,7 @@ class ClusterStatesTest {
     }
 
     @Test
-    void twoStatesWithOneNumber_oneOfThemCounts() {
+    void twoStatesWithOneNumber_onlyOneWins() {
         try (TestCluster cluster = TestCluster.of(3)) {
             ClusterState first = state(cluster, "a");
             cluster.kill("a", "b", "c");
@@ -46,11 +46,11 @@ class ClusterStatesTest {
     }
 
     @Test
-    void memberThatMissesAChange_learnsItByGossip_whoeverBeginsTheRound() {
+    void missedChange_spreadsByGossip_inEitherDirection() {
         for (String beginner : List.of("a", "c")) {
             try (TestCluster cluster = TestCluster.of(3)) {
                 Address address = state(cluster, "a").members().get(0).address();
-                // It misses the vote as well, or it would finish that by itself.
+                // The member misses the vote too; otherwise it would finish the change by itself.
                 cluster.network.lose(message -> message.is(ClusterStateMessage.class)
                         || message.is(Ballot.class) && message.to().equals("c"));
                 cluster.core("a").membership().change(present -> present.moved("a", address));
@@ -69,9 +69,9 @@ class ClusterStatesTest {
         }
     }
 
-    /** It was away when the other one was removed and joined again, and knows only the first of both. */
+    /** The member was down while another one was removed and rejoined, and knows only of the removal. */
     @Test
-    void memberWithAnEarlierState_doesNotStopOneThatHasJoinedAgain() {
+    void memberWithAStaleState_doesNotStopARejoinedNode() {
         try (TestCluster cluster = TestCluster.of(3)) {
             ClusterState first = state(cluster, "a");
             cluster.kill("a", "b", "c");

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A plan lists the moving partitions with their keys, bytes, present owners and next owners. */
+/** A plan lists the moving partitions with their keys, bytes, current owners and next owners. */
 class PlanTest {
 
     private static final DynamoConfig FEW_PARTITIONS = DynamoConfig.empty().with("cluster.partitions", 16);
@@ -54,7 +54,7 @@ class PlanTest {
     }
 
     @Test
-    void keys_areThoseThatTheNewNodeGets_ofStoresWithAnyN() {
+    void keyCounts_matchWhatTheNewNodeGets_forAnyN() {
         DynamoConfig config = FEW_PARTITIONS.with("stores.wide.n", 5).with("stores.narrow.n", 2);
         try (LocalCluster cluster = DynamoNode.local(6, config)) {
             write(cluster, "notes", 3, 300, 10);
@@ -75,7 +75,7 @@ class PlanTest {
     }
 
     @Test
-    void eachPartition_hasItsOwnSize_alsoIfTheAskedNodeIsNoOwner() {
+    void eachPartition_hasItsOwnSize_evenIfPlannedOnANonOwner() {
         try (LocalCluster cluster = DynamoNode.local(5, FEW_PARTITIONS)) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
@@ -122,7 +122,7 @@ class PlanTest {
     }
 
     @Test
-    void partitionsWithoutALivingOwner_getTheMeanOfTheOthers() {
+    void partitionsWithoutALiveOwner_getTheMeanSize() {
         try (LocalCluster cluster = DynamoNode.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
             write(cluster, "notes", 1, 800, 10);
             cluster.kill("c");
@@ -135,7 +135,7 @@ class PlanTest {
     }
 
     @Test
-    void largeValuesWithTheFirstKeys_areNotTakenForTheRule() {
+    void largeValuesAtTheFirstKeys_doNotSkewTheEstimate() {
         try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {
             write(cluster, "notes", 1, 6_000, 100);
             var notes = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
@@ -151,7 +151,7 @@ class PlanTest {
     }
 
     @Test
-    void ninthPlanAtOnce_isRefused_untilAnotherHasEnded() {
+    void ninthConcurrentPlan_isRefused_untilAnotherEnds() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Supplier<CompletableFuture<?>> plan =
                     () -> cluster.node("a").admin().plan(MemberChange.join("d")).toCompletableFuture();

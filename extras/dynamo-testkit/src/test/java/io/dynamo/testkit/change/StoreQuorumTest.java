@@ -49,9 +49,9 @@ class StoreQuorumTest {
                 .required();
     }
 
-    /** The Merkle trees of the former owners must not show what these have deleted. */
+    /** The Merkle trees of the former owners must not include the deleted records. */
     @Test
-    void nThatIsLoweredAndRaised_besideALargerStore_isCopiedAgain() {
+    void nLoweredAndRaised_besideALargerStore_copiesAgain() {
         List<String> nodes = List.of("a", "b", "c");
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "3")) {
             Store<String> large = cluster.node("a").store("notes-large", Codec.utf8(), Reconciler.siblings());
@@ -100,7 +100,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void changeOfAllOtherStores_leavesThoseThatTheConfigurationNames() {
+    void changeOfTheDefaults_leavesConfiguredStoresAlone() {
         try (TestCluster cluster = TestCluster.of(3, "stores.small.n", "2")) {
             Membership now = change(cluster, "a", new StoreQuorum("", 3, 3, 1));
 
@@ -110,7 +110,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void nextOwners_suitTheConfiguredNOfEachStore_onEachNode_alsoInLaterStates() {
+    void nextOwners_suitTheConfiguredNOfEachStore_onEveryNodeAndInLaterStates() {
         List<Move> forDefaultN;
         try (TestCluster cluster = TestCluster.of(6, "cluster.partitions", "64")) {
             forDefaultN = movesIfBLeaves(cluster, "a");
@@ -134,7 +134,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void nodeThatWasAway_andNodeThatStartsAgain_useTheChange_whateverTheConfigurationSays() {
+    void returningOrRestartedNode_prefersTheChangeToItsConfiguration() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "2")) {
             cluster.kill("c");
             cluster.noticeSilence();
@@ -155,7 +155,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void largerN_copiesWhatIsThere_beforeNewOwnersAnswer() {
+    void largerN_copiesExistingData_beforeNewOwnersServeReads() {
         try (TestCluster cluster = TestCluster.of(3, "quorum.n", "1")) {
             for (int i = 0; i < 50; i++) {
                 cluster.text("a").put("key" + i, "value" + i, Context.none());
@@ -188,7 +188,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void smallerN_keepsWhatOnlyAFormerOwnerHad() {
+    void smallerN_keepsRecordsHeldOnlyByAFormerOwner() {
         try (TestCluster cluster = TestCluster.of(3)) {
             List<String> owners = cluster.preferenceList("k");
             cluster.network.lose(message ->
@@ -255,7 +255,7 @@ class StoreQuorumTest {
     }
 
     @Test
-    void configuredN_thatWasNotChangedByCommand_isStillCompared() {
+    void configuredN_neverChangedByCommand_mustStillMatch() {
         try (TestCluster cluster = TestCluster.of(3)) {
             change(cluster, "a", new StoreQuorum("other", 2, 1, 1));
             cluster.text("a").put("k", "value", Context.none());

@@ -34,7 +34,7 @@ class StrangersJoinTest {
     private int answers;
 
     @Test
-    void refusedRequests_areAnsweredSeldom() {
+    void refusals_areRateLimited() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Transport stranger = cluster.network.transport("x", PORT);
             Address address = stranger.start(frame -> answers++);
@@ -49,9 +49,9 @@ class StrangersJoinTest {
         }
     }
 
-    /** A node that is alone may have lost its disk; then the others tell it the state of its cluster. */
+    /** A single node may have lost its disk; then the other members send it the cluster state. */
     @Test
-    void nodeThatIsAlone_believesNoStranger() {
+    void singleNode_trustsNoStranger() {
         try (TestCluster cluster = TestCluster.of(1)) {
             ClusterState grown = cluster.core("a")
                     .membership()
@@ -71,7 +71,7 @@ class StrangersJoinTest {
     }
 
     @Test
-    void nodeThatJoins_believesNoStranger() {
+    void joiningNode_trustsNoStranger() {
         TestTime time = new TestTime();
         Address address = new Address("test", PORT);
         DynamoConfig config = DynamoConfig.empty().with("node.id", "x").with("cluster.seeds.0", "test:1000");

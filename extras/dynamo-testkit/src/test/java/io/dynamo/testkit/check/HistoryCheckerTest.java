@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class HistoryCheckerTest extends HistoryFixture {
 
     @Test
-    void acknowledgedWrite_inTheEnd_isFine() {
+    void acknowledgedWrite_inTheFinalState_isFine() {
         put(Outcome.OK);
         end(List.of(0));
         assertThat(HistoryChecker.check(history)).isEmpty();
@@ -52,7 +52,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void unknownWrite_goneOrThere_isFine() {
+    void unknownWrite_presentOrAbsent_isFine() {
         put(Outcome.UNKNOWN);
         put(Outcome.UNKNOWN);
         end(List.of(1));
@@ -68,7 +68,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void deletedValue_backInTheEnd_isResurrected() {
+    void deletedValue_inTheFinalState_isResurrected() {
         put(Outcome.OK);
         delete(Outcome.OK, 0);
         end(List.of(0), 1);
@@ -165,7 +165,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void acknowledgedWrite_notSeenByAReadThatMoreAnsweredThanItAskedFor_isStale() {
+    void acknowledgedWrite_missedByAReadWithExtraAnswers_isStale() {
         promise(1, 2, false);
         put(Outcome.OK);
         history.read(seen(5));
@@ -174,7 +174,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void acknowledgedWrite_notSeenByAReadThatFallbacksAnswered_isFine() {
+    void acknowledgedWrite_missedByAReadOfFallbacks_isFine() {
         put(Outcome.OK);
         history.read(seenBy(List.of("c", "d"), 5));
         end(List.of(0));
@@ -246,7 +246,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void staleRead_afterACopyWasMadeAgain_isJudged() {
+    void staleRead_afterACopyWasRecovered_isJudged() {
         put(Outcome.OK);
         history.wiped("a", 5);
         history.restored("a", 10);
@@ -255,7 +255,7 @@ class HistoryCheckerTest extends HistoryFixture {
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I6 k: write #0");
     }
 
-    /** A node without a copy answers no reader, so each node that answers had one. */
+    /** A node that lost its copy refuses reads, so each node that answers had a copy. */
     @Test
     void staleRead_whileACopyIsGone_isJudged() {
         put(Outcome.OK);
@@ -278,7 +278,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void acknowledgedWrite_lostAlthoughItsCopiesWentOneAfterTheOther_isLost() {
+    void acknowledgedWrite_copiesDestroyedInTurn_isLost() {
         put(Outcome.OK);
         history.wiped("a", 5);
         history.restored("a", 10);
@@ -288,7 +288,7 @@ class HistoryCheckerTest extends HistoryFixture {
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I1 k: write #0");
     }
 
-    /** What a fallback had is not made again by comparing owners. */
+    /** Anti-entropy does not restore a fallback's copy. */
     @Test
     void acknowledgedWrite_onAFallback_lostWithBothCopies_isNotChecked() {
         put(Outcome.OK).acknowledgedBy(List.of("a"), 3);
@@ -336,7 +336,7 @@ class HistoryCheckerTest extends HistoryFixture {
     }
 
     @Test
-    void timeline_tellsTheLifeOfAKey_inOrder() {
+    void timeline_listsTheEventsOfAKeyInOrder() {
         history.happened(2_000_000, "-- crash (b)");
         put(Outcome.OK);
         history.begin("k", true, "c2", 3_000_000, new TreeSet<>(List.of(0)))

@@ -42,7 +42,7 @@ class RepeatedWriteHistoryTest {
     }
 
     @Test
-    void value_whoseFirstAttemptAloneWasReplaced_mayBeRead_butNotInTheEnd() {
+    void value_withOnlyItsFirstAttemptReplaced_mayBeRead_butMustNotStay() {
         history.executedTwice(0, new TreeSet<>());
         assertThat(HistoryChecker.check(history)).isEmpty();
         history.end(firstAndLast);
@@ -50,7 +50,7 @@ class RepeatedWriteHistoryTest {
     }
 
     @Test
-    void value_whoseWriteIdWasForgotten_mayStayInTheEnd() {
+    void value_whoseWriteIdWasForgotten_mayStay() {
         history.executedTwice(0, new TreeSet<>());
 
         assertThat(violationsInTheEnd(FORGOTTEN, new LateRepeat(false, RETENTION, true)))

@@ -27,7 +27,7 @@ class InProcessTransportTest {
 
     private static final Address ANY = new Address("here", 0);
 
-    /** The suite on a network that hands frames over as they are. */
+    /** Runs the contract on a network that passes frames as objects. */
     @Nested
     class AsObjects extends OnThreads {
         AsObjects() {
@@ -35,7 +35,7 @@ class InProcessTransportTest {
         }
     }
 
-    /** The suite on a network that turns every frame into bytes. */
+    /** Runs the contract on a network that encodes every frame. */
     @Nested
     class AsBytes extends OnThreads {
         AsBytes() {
@@ -115,7 +115,7 @@ class InProcessTransportTest {
     }
 
     @Test
-    void queue_thatIsFull_refusesAndTakesMoreOnceEmptied() {
+    void fullQueue_refusesFrames_untilDrained() {
         Queue<Runnable> tasks = new ArrayDeque<>();
         InProcessNetwork network = new InProcessNetwork(3, false);
         List<Frame> received = new ArrayList<>();
@@ -213,7 +213,7 @@ class InProcessTransportTest {
         }
     }
 
-    /** A runtime that can only execute; a transport within the process needs no more. */
+    /** A runtime that can only execute tasks, which is all that an in-process transport needs. */
     private record ExecuteOnly(Executor executor) implements NodeRuntime {
         @Override
         public void execute(Runnable task) {

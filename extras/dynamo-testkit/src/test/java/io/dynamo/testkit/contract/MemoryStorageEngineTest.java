@@ -48,7 +48,7 @@ class MemoryStorageEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void write_replacingAtTheLimit_isTaken() {
+    void write_replacingAtTheLimit_isAccepted() {
         try (StorageEngine engine = engineOf(1_024)) {
             assertThat(put(engine, "a", 900)).isNull();
             assertThat(put(engine, "a", 959)).isNull();
@@ -58,7 +58,7 @@ class MemoryStorageEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void write_onlyDeletesWhenFull_isTakenAndFrees() {
+    void write_onlyDeletesWhenFull_isAcceptedAndFreesMemory() {
         try (StorageEngine engine = engineOf(1_024)) {
             assertThat(put(engine, "a", 447)).isNull();
             assertThat(put(engine, "b", 447)).isNull();

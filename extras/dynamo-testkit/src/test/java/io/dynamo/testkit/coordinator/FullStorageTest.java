@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full node takes what shrinks its data, and other owners take the other writes (Dynamo §2, always writeable). */
+/** A full node accepts writes that shrink its data, and other owners accept the rest (Dynamo §2, always writeable). */
 class FullStorageTest {
 
     @ParameterizedTest
     @CsvSource({"1, 20", "1, 100", "3, 20", "3, 100"})
-    void fullMemory_takesDeletesAndSmallerValues(int nodes, int size) {
+    void fullMemory_acceptsDeletesAndSmallerValues(int nodes, int size) {
         try (LocalCluster cluster =
                 DynamoNode.local(nodes, DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB"))) {
             Store<String> store = cluster.node("a").store("t", Codec.utf8(), Reconciler.siblings());
@@ -60,7 +60,7 @@ class FullStorageTest {
     }
 
     @Test
-    void fullMemory_lastWriteWins_takesSmallerBlindPuts() {
+    void fullMemory_lastWriteWins_acceptsSmallerBlindPuts() {
         DynamoConfig config =
                 DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB").with("stores.t.mode", "lww");
         try (LocalCluster cluster = DynamoNode.local(1, config)) {
@@ -114,7 +114,7 @@ class FullStorageTest {
     }
 
     @Test
-    void storagesThatAllTakeNoWrites_areReportedAsSuch() {
+    void allStorageFailing_isReportedAsAStorageFailure() {
         try (TestCluster cluster = TestCluster.of(5)) {
             endIncarnations(cluster, cluster.preferenceList("k"));
 

@@ -65,7 +65,7 @@ class LimitsTest {
     }
 
     @Test
-    void siblings_aboveTheCap_areKeptForOthersHandedOverAndComparedWhole() {
+    void siblings_aboveTheCap_surviveHandoffAndAntiEntropy() {
         String small =
                 "limits.siblings-max 2 limits.siblings-warn 1 limits.value 1KiB limits.record 1KiB anti-entropy.interval 1m";
         try (TestCluster cluster = TestCluster.of(4, small.split(" "))) {

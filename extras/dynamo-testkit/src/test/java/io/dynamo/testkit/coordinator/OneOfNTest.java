@@ -52,7 +52,7 @@ class OneOfNTest {
     }
 
     @Test
-    void write_doesNotWaitForTheOneThatSyncs() {
+    void write_doesNotWaitForTheSyncingReplica() {
         try (TestCluster cluster = cluster()) {
             cluster.engine("b").holdsWrites = true;
             for (int i = 0; i < 20; i++) {
@@ -64,7 +64,7 @@ class OneOfNTest {
     }
 
     @Test
-    void whoIsToSync_andDoesNotAnswer_isReplacedByTheCoordinator() {
+    void silentSyncingReplica_coordinatorSyncsInstead() {
         try (TestCluster cluster = cluster()) {
             syncing(cluster);
             cluster.engine("b").holdsWrites = true;
@@ -80,7 +80,7 @@ class OneOfNTest {
     }
 
     @Test
-    void coordinatorThatReachesNobody_syncsItself() {
+    void isolatedCoordinator_syncsLocally() {
         try (TestCluster cluster = cluster()) {
             cluster.kill("b", "c");
             cluster.noticeSilence();
@@ -100,10 +100,10 @@ class OneOfNTest {
         }
     }
 
-    /** The hint may be the one copy that was synced, or with a write buffer the one that was written. */
+    /** The hint may be the only synced copy or, with a write buffer, the only written one. */
     @ParameterizedTest
     @ValueSource(strings = {"one-of-n", "buffered"})
-    void hintIsLetGo_onlyWhenItsOwnerHasSynced(String durability) {
+    void hint_isDeletedOnlyAfterItsTargetHasSynced(String durability) {
         try (TestCluster cluster =
                 TestCluster.of(4, "stores.notes.durability", durability, "stores.notes.unsynced-writes-max", "10")) {
             String key = cluster.keyNotOn("d", 3);
@@ -124,7 +124,7 @@ class OneOfNTest {
     }
 
     @Test
-    void trace_saysWhoSyncs() {
+    void trace_namesTheSyncingReplica() {
         try (TestCluster cluster = cluster()) {
             assertThat(cluster.text("a")
                             .put("k", "v", Context.none(), Option.trace())

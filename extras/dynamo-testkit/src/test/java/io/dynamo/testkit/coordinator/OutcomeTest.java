@@ -101,7 +101,7 @@ class OutcomeTest {
     }
 
     @Test
-    void forwardedPut_nobodyAnswers_isDoneHereAndMintedOnce() {
+    void forwardedPut_noCoordinatorAnswers_isMintedOnceByTheForwarder() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.network.lose(message -> message.is(CoordinatePutResponse.class));
@@ -113,7 +113,7 @@ class OutcomeTest {
     }
 
     @Test
-    void forwardedPut_nobodyAnswersAnything_isUnknown() {
+    void forwardedPut_allAnswersLost_isUnknown() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.network.lose(message -> message.is(CoordinatePutResponse.class)
@@ -138,7 +138,7 @@ class OutcomeTest {
             String second = cluster.preferenceList(key).get(1);
             cluster.network.lose(message -> message.touches(first));
             cluster.text(second).put(key, "there", Context.none());
-            // The first coordinator does not know of that, mints, and is not heard; the second has no room.
+            // The first coordinator is unaware of that and mints, but its answer is lost; the second one is full.
             cluster.network.lose(message ->
                     message.from().equals(first) || message.touches(first) && !message.is(CoordinatePutRequest.class));
 
@@ -182,7 +182,7 @@ class OutcomeTest {
     }
 
     @Test
-    void get_tooFewAnswers_saysWhoSaidWhat() {
+    void get_tooFewAnswers_reportsEachReplica() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("b").failsReads = true;
             cluster.network.lose(message -> message.touches("c"));

@@ -48,7 +48,7 @@ class ReadTest {
     }
 
     @Test
-    void readRepair_staleSelfAndSeveralSidesAtOnce_allEndEqual() {
+    void readRepair_coordinatorAndOthersStale_allConverge() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             for (String node : List.of("a", "b", "c")) {
@@ -65,7 +65,7 @@ class ReadTest {
         }
     }
 
-    /** Most reads ask R replicas; a sampled share of them asks all N, for the sake of repair alone. */
+    /** Most reads ask R replicas; a sample asks all N, only for read repair. */
     @Test
     void sampledRead_asksAllReplicasAndRepairsTheStaleOne() {
         try (TestCluster cluster = TestCluster.of(3, "read.repair-sample", "1.0")) {
@@ -103,7 +103,7 @@ class ReadTest {
         }
     }
 
-    /** Dynamo §5: the write goes to the node that answered reads fastest, whichever of the list that is. */
+    /** Dynamo §5: the write goes to the owner that answered reads fastest. */
     @Test
     void forwardedPut_isCoordinatedByTheNodeThatAnsweredFastest() {
         for (String fastest : List.of("a", "b", "c")) {
@@ -144,7 +144,7 @@ class ReadTest {
             List<String> others = cluster.preferenceList("k").stream()
                     .filter(node -> !node.equals("a"))
                     .toList();
-            // Nobody was asked before, so the first of the list is believed to be as fast as the other.
+            // There are no latencies yet, so the first owner in the list counts as no slower than the other.
             cluster.network.slow(
                     message -> message.touches(others.get(0)),
                     Duration.ofMillis(600).toNanos());
@@ -257,7 +257,7 @@ class ReadTest {
     }
 
     @Test
-    void lostFrames_areSentAgainWithinTheTimeout() {
+    void lostFrames_areResentWithinTheTimeout() {
         try (TestCluster cluster = TestCluster.of(3)) {
             int[] count = {0};
             cluster.network.lose(message -> count[0]++ < 4);

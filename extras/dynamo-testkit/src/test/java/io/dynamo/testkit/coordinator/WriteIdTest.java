@@ -42,7 +42,7 @@ class WriteIdTest {
     }
 
     @Test
-    void newWrite_looksForNothing_andItsRepetitionElsewhereFindsIt() {
+    void firstAttempt_skipsTheLookup_andARetryElsewhereFindsIt() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(GetReplicaRequest.class));
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.writeId(ID));
@@ -56,7 +56,7 @@ class WriteIdTest {
     }
 
     @Test
-    void newWrite_namedInAnotherTime_isRefusedBeforeAnythingIsDone() {
+    void firstAttempt_withAnIdOutsideTheWindow_isRefusedAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             for (long millis : new long[] {0, START_MILLIS - 11_000, START_MILLIS + 61_000, START_MILLIS * 1_000}) {
                 Option name = Option.writeId(new WriteId(millis, 7));
@@ -70,7 +70,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_fromTheFuture_isNotRememberedForEver() {
+    void writeId_fromTheFuture_isNotRememberedForever() {
         try (TestCluster cluster = TestCluster.of(3)) {
             for (long millis : new long[] {START_MILLIS + 61_000, START_MILLIS * 1_000, Long.MAX_VALUE}) {
                 Option name = Option.retryOf(new WriteId(millis, 7));
@@ -89,9 +89,9 @@ class WriteIdTest {
         }
     }
 
-    /** The clock of the member that named the write is 30 days ahead. */
+    /** The clock of the member that created the write id is 30 days ahead. */
     @Test
-    void writeId_fromAMemberInTheFuture_isNotRememberedForEver() {
+    void writeId_ofAMemberWithAFastClock_isNotRememberedForever() {
         try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
             cluster.setClock("d", Duration.ofDays(30));
             List.of("a", "b", "c", "d").forEach(id -> cluster.start(id));
@@ -109,11 +109,11 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedWhenNobodyCanBeReached_isUnknownAndNotDenied() {
+    void writeId_repeatedWithNoReplicaReachable_isUnknown() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             assertUnknown(cluster);
-            // Its first try is minted here; now the second cannot even begin.
+            // The first attempt is minted here; now the second cannot even begin.
             cluster.network.lose(message -> message.touches("a"));
             cluster.noticeSilence();
 
@@ -123,7 +123,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedElsewhereByAClientThatHasReadIt_isThere() {
+    void writeId_repeatedElsewhereAfterBeingRead_isFound() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             assertUnknown(cluster);
@@ -146,7 +146,7 @@ class WriteIdTest {
     }
 
     @Test
-    void writeId_repeatedAfterItsVersionWasReplaced_bringsNothingBack() {
+    void writeId_repeatedAfterItsVersionWasReplaced_resurrectsNothing() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             for (String node : List.of("a", "d")) {
@@ -170,7 +170,7 @@ class WriteIdTest {
             WriteResult first = cluster.text("a").put("k", "old", Context.none());
             cluster.text("a").put("k", "new", first.context());
 
-            // Its id was not stored, but it was replaced lately (adr/0004).
+            // The write id was not stored, but its version was replaced recently (ADR 0004).
             cluster.text("a").put("k", "old", Context.none(), Option.retryOf(first.id()));
 
             assertThat(cluster.values("a", "k")).containsExactly("new");
@@ -237,7 +237,7 @@ class WriteIdTest {
         }
     }
 
-    /** To a clock that runs ahead, a repetition looks too old. */
+    /** To a clock that runs ahead, a retry looks too old. */
     @Test
     void forwardedRetry_tooOldForOneOwner_goesToTheNext() {
         for (String wrong : List.of("a", "b", "c")) {
@@ -256,7 +256,7 @@ class WriteIdTest {
 
     /** All owners' clocks run ahead. The node that forwards the write repeats it itself. */
     @Test
-    void forwardedPut_answerLostAndItsRepetitionTooOldForAllOwners_isAppliedOnce() {
+    void forwardedPut_answerLostAndRetryTooOldForAllOwners_isAppliedOnce() {
         try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
             for (String node : List.of("a", "b", "c")) {
                 cluster.setClock(node, Duration.ofSeconds(20));
@@ -298,7 +298,7 @@ class WriteIdTest {
     }
 
     @Test
-    void forwardedPut_firstCoordinatorUnheard_doesNotComeBackAfterItWasReplaced() {
+    void forwardedPut_firstCoordinatorSilent_replacedValueStaysReplaced() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             String first = cluster.preferenceList(key).get(0);
@@ -384,7 +384,7 @@ class WriteIdTest {
     void interruptedPut_repeatedAfterItsVersionWasReplaced_mintsNothing() {
         for (int nodes : new int[] {1, 3}) {
             try (TestCluster cluster = TestCluster.of(nodes)) {
-                // Of one node the write is done when the interrupt comes, of three it waits for the others.
+                // On one node the write is done before the interrupt; on three it is still waiting for the others.
                 assertInterruptedPutIsKnown(cluster, "a", "k");
             }
         }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells its listeners of the work that no request waits for. */
+/** Tests the events of background work. */
 class BackgroundEventsTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -35,7 +35,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void gossip_isToldWithItsListener_andWhetherTheTwoKnewDifferentThings() {
+    void gossip_emitsThePeer_andWhetherTheirStatesDiffered() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.node("a").listen(told::add);
             cluster.time.run(MINUTE);
@@ -53,7 +53,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void changeOfTheCluster_isToldWithTheMemberThatToldIt() {
+    void clusterChange_emitsTheMemberThatSentIt() {
         try (TestCluster cluster = TestCluster.of(3)) {
             List.of("a", "b", "c").forEach(id -> cluster.node(id).listen(told::add));
             cluster.node("b").admin().change(new StoreQuorum("notes", 3, 1, 3));
@@ -66,7 +66,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void hintThatItsOwnerDoesNotTake_isToldAsRefused_andLaterAsDelivered() {
+    void hintRefusedByItsTarget_emitsRefused_thenDelivered() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
@@ -91,7 +91,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void recovery_isToldUntilNothingIsLeft() {
+    void recovery_emitsProgressUntilDone() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
             cluster.kill("a");
             cluster.changeEngine("a", new TestEngine());
@@ -108,7 +108,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void removedTombstone_isToldByEachOwner() {
+    void purge_isEmittedByEachOwner() {
         try (TestCluster cluster = TestCluster.of(
                 3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s", "session.lifetime", "1m")) {
             for (String id : List.of("a", "b", "c")) {
@@ -130,7 +130,7 @@ class BackgroundEventsTest {
     }
 
     @Test
-    void throttle_isToldWhenBackgroundWorkBecomesFaster() {
+    void throttle_emitsAnEventWhenTheShareGrows() {
         try (TestCluster cluster = TestCluster.of(3, "hints.rate", "100KiB")) {
             cluster.kill("c");
             cluster.noticeSilence();

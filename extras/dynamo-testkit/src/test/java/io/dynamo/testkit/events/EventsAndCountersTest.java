@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Counters and listeners hear of the same things. */
+/** Counters and events agree. */
 class EventsAndCountersTest {
 
     private static final List<String> NODES = List.of("a", "b", "c", "d");
@@ -40,7 +40,7 @@ class EventsAndCountersTest {
     private final Map<String, List<NodeEvent>> told = new TreeMap<>();
 
     @Test
-    void countersOfANode_areTheNumbersOfItsEvents() {
+    void counters_matchTheEvents() {
         try (TestCluster cluster = TestCluster.of(
                 4,
                 "cluster.partitions",
@@ -81,7 +81,10 @@ class EventsAndCountersTest {
         cluster.node(id).listen(events::add);
     }
 
-    /** No coordinator's answer arrives. The node coordinates the write itself, after a read: it may be there already. */
+    /**
+     * No coordinator's answer arrives. The node coordinates the write itself, after a read, as the write may already be
+     * stored.
+     */
     private static void loseAnswers(TestCluster cluster) {
         cluster.network.forget();
         cluster.network.lose(message -> message.is(CoordinatePutResponse.class));
@@ -102,7 +105,7 @@ class EventsAndCountersTest {
         cluster.time.run(MINUTE);
     }
 
-    /** An owner answers heartbeats alone: it is suspected, and a read that needs its answer fails. */
+    /** An owner answers only heartbeats: it is suspected, and a read that needs its answer fails. */
     private static void fallSilent(TestCluster cluster, String owner) {
         String asked = cluster.preferenceList("k").get(0);
         cluster.network.lose(message ->

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What a node shows to tools, and the R and W that change while it runs. */
+/** Tests the views that a node offers to tools. */
 class InspectorTest {
 
     @Test
@@ -79,7 +79,7 @@ class InspectorTest {
     }
 
     @Test
-    void compareNow_repairsAPrimaryThatMissedAWrite_andTellsThePath() {
+    void compareNow_repairsAStaleOwner_andReportsThePath() {
         try (TestCluster cluster = TestCluster.of(3)) {
             int partition = cluster.node("a").inspect().place("notes", "k").partition();
             cluster.network.lose(message -> message.to().equals("c"));
@@ -108,7 +108,7 @@ class InspectorTest {
     }
 
     @Test
-    void tree_withManyKeys_showsTheHashesOfItsNodes_alikeOnAllOwners() {
+    void tree_withManyKeys_showsEqualHashesOnAllOwners() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "4")) {
             for (int i = 0; i < 600; i++) {
                 cluster.text("a").put("k" + i, "one", Context.none(), Option.w(3));
@@ -128,7 +128,7 @@ class InspectorTest {
     }
 
     @Test
-    void leaves_areTheHashesOfTheKeys_whichDifferWhereAReplicaMissedAWrite() {
+    void leaves_differWhereAReplicaMissedAWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             int partition = cluster.node("a").inspect().place("notes", "k").partition();

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells its listeners. */
+/** Tests the events of requests and watched keys. */
 class NodeEventsTest {
 
     private final List<NodeEvent> told = new ArrayList<>();
@@ -31,7 +31,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void put_isToldWithItsLateAnswers_andAGetAsWell() {
+    void putAndGet_areEmittedWithTheirLateAnswers() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.node("a").listen(told::add);
 
@@ -53,9 +53,9 @@ class NodeEventsTest {
         }
     }
 
-    /** Its coordinator answers as soon as W replicas have it. */
+    /** The coordinator answers as soon as W replicas have the write. */
     @Test
-    void forwardedPut_slowReplica_isNotTakenForLost() {
+    void forwardedPut_slowReplica_isNotReportedAsLost() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String outsider = cluster.preferenceList("k").get(3);
             cluster.node(outsider).listen(told::add);
@@ -72,7 +72,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void watchedKey_isToldAtOnce_andAfterEachCommit_toItsWatcherAlone() {
+    void watchedKey_isEmittedAtOnceAndAfterEachCommit_onlyToItsWatcher() {
         try (TestCluster cluster = TestCluster.of(3)) {
             List<NodeEvent> others = new ArrayList<>();
             cluster.node("b").listen(others::add);
@@ -99,7 +99,7 @@ class NodeEventsTest {
 
     /** One direction of a link is slow: the trace alone cannot tell which. */
     @Test
-    void replica_tellsWhenItServedARequestForAWatchedKey() {
+    void replica_emitsServedRequestsForAWatchedKey() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Duration delay = Duration.ofMillis(80);
             cluster.network.slow(
@@ -124,7 +124,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void fallback_tellsForWhomItKeepsAWrite() {
+    void fallback_emitsTheTargetsOfItsHint() {
         try (TestCluster cluster = TestCluster.of(4)) {
             List<String> list = cluster.preferenceList("k");
             cluster.node(list.get(3)).listen(told::add);
@@ -143,7 +143,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void listenerThatThrows_getsTheNextEvent_andTheNodeGoesOn() {
+    void listenerThatThrows_getsTheNextEvent_andTheNodeContinues() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.node("a").listen(event -> {
                 told.add(event);

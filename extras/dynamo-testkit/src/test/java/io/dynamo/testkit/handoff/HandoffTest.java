@@ -25,7 +25,7 @@ class HandoffTest {
     private static final Duration SOON = Duration.ofSeconds(2);
     private static final Duration LATER = Duration.ofSeconds(20);
 
-    /** Node d is no owner of the key, and holds a write of it for these, who are down. */
+    /** Gives fallback d a hint for the given owners, which are down. */
     private static String held(TestCluster cluster, String... targets) {
         String key = cluster.keyNotOn("d", 3);
         cluster.kill(targets);
@@ -39,7 +39,7 @@ class HandoffTest {
     }
 
     @Test
-    void hint_waitsForItsTarget_andIsHandedOverWhenThatReturns() {
+    void hint_isDeliveredWhenItsTargetReturns() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.time.run(LATER);
@@ -59,7 +59,7 @@ class HandoffTest {
 
     @Test
     @Tag("deep")
-    void hintThatIsTooOld_goesToTheOtherOwners_whoTellItsTarget() {
+    void overdueHint_goesToTheOtherOwners_andReachesItsTargetByAntiEntropy() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
             cluster.time.run(Duration.ofMinutes(59));
@@ -81,7 +81,7 @@ class HandoffTest {
 
     @Test
     @Tag("deep")
-    void hintThatIsTooOld_isKeptUntilSomeOwnerHasIt() {
+    void overdueHint_isKeptUntilAnOwnerHasIt() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");
             cluster.kill("a", "b");
@@ -99,7 +99,7 @@ class HandoffTest {
 
     @Test
     @Tag("deep")
-    void hintThatIsOld_whereOwnersAreNotCompared_isKept() {
+    void overdueHint_withAntiEntropyOff_isKept() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "off")) {
             held(cluster, "c");
             cluster.time.run(Duration.ofHours(3));
@@ -108,7 +108,7 @@ class HandoffTest {
     }
 
     @Test
-    void hint_survivesRestartOfItsHolder() {
+    void hint_survivesRestartOfItsFallback() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.kill("d");
@@ -124,7 +124,7 @@ class HandoffTest {
     }
 
     @Test
-    void hint_survivesRestartOfItsTarget_andGoesOnlyWhenAcknowledged() {
+    void hint_survivesRestartOfItsTarget_untilAcknowledged() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));
@@ -146,7 +146,7 @@ class HandoffTest {
     }
 
     @Test
-    void newWriteDuringDelivery_staysAndGoesAgain() {
+    void writeDuringDelivery_isKeptAndDeliveredLater() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.network.hold(message ->
@@ -167,7 +167,7 @@ class HandoffTest {
     }
 
     @Test
-    void twoTargets_itGoesWhenBothHaveIt() {
+    void hintWithTwoTargets_isDeletedWhenBothHaveIt() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "b", "c");
             cluster.start("c");
@@ -187,7 +187,7 @@ class HandoffTest {
     }
 
     @Test
-    void failedDelete_isHandedOverOnceMore() {
+    void hintWhoseDeletionFailed_isDeliveredAgain() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.start("c");
@@ -208,7 +208,7 @@ class HandoffTest {
     }
 
     @Test
-    void handingOver_keepsToItsRate() {
+    void handoff_keepsItsRateLimit() {
         try (TestCluster cluster = TestCluster.of(4, "hints.rate", "1KiB")) {
             String key = held(cluster, "c");
             List<String> keys = new ArrayList<>(List.of(key));
@@ -228,7 +228,7 @@ class HandoffTest {
     }
 
     @Test
-    void ownersThatChangeDuringARound_nextOwnersGetTheRestToo() {
+    void ownersChangeMidRound_nextOwnersGetTheRemainingHints() {
         try (TestCluster cluster = TestCluster.of(4, "hints.rate", "1KiB")) {
             held(cluster, "c");
             for (int i = 2; i <= 12; i++) {
@@ -250,7 +250,7 @@ class HandoffTest {
     }
 
     @Test
-    void targetThatFailsInTheMiddleOfARound_theRestIsNotReadForIt() {
+    void targetFailsMidRound_remainingHintsAreNotRead() {
         try (TestCluster cluster = TestCluster.of(4, "cluster.partitions", "4")) {
             String key = held(cluster, "c");
             for (int i = 2; i <= 1_000; i++) {
@@ -275,7 +275,7 @@ class HandoffTest {
     }
 
     @Test
-    void acknowledgementToAnEarlierRunOfTheHolder_isIgnored() {
+    void acknowledgementToAnEarlierIncarnation_isIgnored() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = held(cluster, "c");
             cluster.network.hold(message -> message.is(PutReplicaResponse.class));
@@ -298,7 +298,7 @@ class HandoffTest {
     }
 
     @Test
-    void nodeThatCloses_doesNotWaitForTheTargets() {
+    void close_doesNotWaitForTargets() {
         try (TestCluster cluster = TestCluster.of(4)) {
             held(cluster, "c");
             cluster.network.lose(message -> message.to().equals("c") && message.is(PutReplicaRequest.class));
@@ -313,9 +313,12 @@ class HandoffTest {
         }
     }
 
-    /** A member that returns gets few large records at a time: the sender must hold them until it answers. */
+    /**
+     * A returning member gets few large records at a time, because the sender keeps them in memory until they are
+     * acknowledged.
+     */
     @Test
-    void largeRecords_toASlowMember_waitWithinTheMemoryOfBackgroundWork() {
+    void largeHints_toASlowTarget_stayWithinTheMemoryLimit() {
         try (TestCluster cluster = TestCluster.of(3, "background.bytes", "8MiB", "hints.rate", "1GiB")) {
             cluster.kill("c");
             cluster.noticeSilence();

@@ -33,7 +33,7 @@ public class HintsTest {
         return key.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A write of an actor that nobody else has, by its number. */
+    /** Returns a write by a unique actor with the given number. */
     public static VersionSet write(int number, String value) {
         Dot dot = new Dot(new Actor(7, 7, 7), number);
         Version version =
@@ -53,7 +53,7 @@ public class HintsTest {
     }
 
     @Test
-    void fallback_keepsAHintApartFromItsOwn_andAcknowledgesWhenItIsDurable() {
+    void fallback_storesAHintApartFromItsRecords_andAcknowledgesOnceDurable() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.engine("d").holdsWrites = true;
@@ -104,7 +104,7 @@ public class HintsTest {
     }
 
     @Test
-    void owner_takesNoHint_andAFallbackNothingElse() {
+    void write_forAnotherPlacement_isRejected() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
 
@@ -143,7 +143,7 @@ public class HintsTest {
         }
     }
 
-    /** Keys and values, as the bound counts them. */
+    /** Returns the bytes of keys and values, as the limit counts them. */
     private static long onDisk(TestCluster cluster) {
         return cluster.engine("d").entries(KeySpace.HINTS).stream()
                 .mapToLong(entry -> entry.getKey().length + entry.getValue().length)
@@ -151,7 +151,7 @@ public class HintsTest {
     }
 
     @Test
-    void withNoBytes_itIsNeverAFallback() {
+    void hintLimitOfZero_refusesAllHints() {
         try (TestCluster cluster = TestCluster.of(4, "hints.bytes", "0B")) {
             cluster.tell("a", "d", hint(cluster.keyNotOn("d", 3), write(1, "one"), "c"));
 
@@ -160,7 +160,7 @@ public class HintsTest {
     }
 
     @Test
-    void failedCommit_givesItsRoomBack_andIsNotAcknowledged() {
+    void failedCommit_freesItsSpace_andIsNotAcknowledged() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.tell("a", "d", hint(key, write(1, "one"), "c"));

@@ -39,7 +39,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void ownerThatMissedAWrite_isSentItWhenItReturns_withoutAnyRead() {
+    void missedWrite_isDeliveredWhenItsOwnerReturns() {
         try (TestCluster cluster = owing()) {
             assertThat(missedWrites(cluster, "a", "c")).isEqualTo(1);
             assertThat(missedWrites(cluster, "b", "c"))
@@ -62,7 +62,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void keyThatIsWrittenAgain_isOneMissedWrite_andThePresentRecordIsSent() {
+    void keyWrittenTwice_isOneMissedWrite_andTheCurrentRecordIsSent() {
         try (TestCluster cluster = owing()) {
             cluster.text("a").put("k", "two", Context.none());
             cluster.text("a").put("other", "x", Context.none());
@@ -120,7 +120,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void targetThatFailsInTheMiddleOfARound_theRestIsNotReadForIt() {
+    void targetFailsMidRound_remainingRecordsAreNotRead() {
         try (TestCluster cluster = owing("cache.bytes", "0B")) {
             for (int i = 0; i < 600; i++) {
                 cluster.text("a").put("more" + i, "x", Context.none());
@@ -142,7 +142,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void diskThatFails_isAskedForAPageAtATime() {
+    void unreadableRecords_areTriedOnePageAtATime() {
         try (TestCluster cluster = owing("cache.bytes", "0B")) {
             for (int i = 0; i < 600; i++) {
                 cluster.text("a").put("more" + i, "x", Context.none());
@@ -167,7 +167,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void manyRecordsThatAreThereNoMore_doNotHoldUpTheOthers() {
+    void manyVanishedRecords_doNotBlockTheOthers() {
         try (TestCluster cluster = owing("cache.bytes", "0B")) {
             for (int i = 0; i < 600; i++) {
                 cluster.text("a").put("more" + i, "x", Context.none());
@@ -189,7 +189,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void recordThatCannotBeRead_isNoMissedWriteAnyMore_andLeftToAntiEntropy() {
+    void unreadableRecord_isLeftToAntiEntropy() {
         try (TestCluster cluster = owing("cache.bytes", "0B")) {
             cluster.engine("a").failsReads = true;
             cluster.start("c");
@@ -218,7 +218,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void failedWrite_isAMissedWriteToo_asItIsStored() {
+    void failedButStoredWrite_isAMissedWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.from().equals("a"));
@@ -236,7 +236,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void writeWithAHint_isNoMissedWrite() {
+    void hintedWrite_isNotAMissedWrite() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
@@ -253,7 +253,7 @@ class MissedWritesTest {
     }
 
     @Test
-    void nodeThatRestarts_forgetsWhatItOwes_andComparingMakesUpForIt() {
+    void restart_forgetsMissedWrites_andAntiEntropyRepairsThem() {
         try (TestCluster cluster = owing()) {
             cluster.restart("a");
             assertThat(missedWrites(cluster, "a", "c")).isZero();

@@ -24,7 +24,7 @@ class ClusterViewTest {
     private static final Duration HOLD = Duration.ofMillis(1_500);
 
     @Test
-    void calmCluster_allAreUp_andNobodyIsProbed() {
+    void healthyCluster_allAreUp_andNoneIsProbed() {
         try (TestCluster cluster = TestCluster.of(3)) {
             for (int i = 0; i < 20; i++) {
                 cluster.text("a").put("k" + i, "v", Context.none());
@@ -40,7 +40,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void memberThatAnswersHeartbeatsOnly_isSuspectedWithinTwoSeconds_byWhoeverAskedIt() {
+    void memberAnsweringOnlyHeartbeats_isSuspectedWithinTwoSeconds() {
         try (TestCluster cluster = silent("c")) {
             MemberStatus c = status(cluster, "a", "c");
             assertThat(c.state()).isEqualTo(State.SUSPECTED);
@@ -52,7 +52,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void suspectedMember_isNotAskedByReads_thatOthersCanAnswer() {
+    void suspectedMember_isSkippedByReads_ifOthersSuffice() {
         try (TestCluster cluster = silent("c")) {
             int before = cluster.network.sent(GetReplicaRequest.class).size();
             for (int i = 0; i < 5; i++) {
@@ -116,7 +116,7 @@ class ClusterViewTest {
     }
 
     @Test
-    void restartedMember_startsAnew() {
+    void restartedMember_isNoLongerSuspected() {
         try (TestCluster cluster = silent("c")) {
             cluster.network.heal();
             cluster.restart("c");
@@ -125,7 +125,7 @@ class ClusterViewTest {
         }
     }
 
-    /** A cluster in which one node answers nothing but heartbeats, and a has asked it. */
+    /** Starts a cluster in which one node answers only heartbeats, and a has sent it a request. */
     private static TestCluster silent(String id) {
         TestCluster cluster = TestCluster.of(3);
         cluster.network.lose(message ->

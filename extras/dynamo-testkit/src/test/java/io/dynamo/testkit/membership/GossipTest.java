@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Gossip (Dynamo §4.8.1) spreads which data directories are retired, so that members that were down or lost their data
- * refuse them, too. {@link ClusterStatesTest} has the cluster state, which it spreads as well.
+ * refuse them too. {@link ClusterStatesTest} covers gossip of the cluster state.
  */
 class GossipTest {
 
@@ -56,14 +56,14 @@ class GossipTest {
         return cluster.network.sent(DirectoryTableMessage.class);
     }
 
-    /** On a directory that a data directory that has been replaced. */
+    /** Asserts that a node has stopped because its data directory was replaced. */
     private static void assertStopped(TestCluster cluster, String id) {
         assertThat(cluster.node(id).health().live()).isFalse();
         assertThat(cluster.node(id).health().problem()).contains("a data directory that has been replaced");
     }
 
     @Test
-    void eachSecond_aNodeTellsOneRandomMember_theDigestsOfWhatItKnows() {
+    void node_sendsDigestsToOneRandomMemberEachSecond() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.network.forget();
             cluster.time.run(Duration.ofSeconds(30));
@@ -79,7 +79,7 @@ class GossipTest {
 
     @ParameterizedTest
     @CsvSource({"c, 1", "a, 2"})
-    void memberThatKnowsLess_hasTheSame_whoeverBeginsTheRound(String beginner, int tables) {
+    void staleMember_catchesUp_whicheverSideInitiates(String beginner, int tables) {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message ->
                     message.is(GossipMessage.class) && !message.from().equals(beginner));
@@ -120,9 +120,9 @@ class GossipTest {
         }
     }
 
-    /** It was down when a's disk was replaced, and is the only one that a's old disk meets. */
+    /** This member was down when a's disk was replaced, and is the only one that a's old disk meets. */
     @Test
-    void memberThatWasDownMeanwhile_isTold_andStopsTheOldDirectory() {
+    void returningMember_learnsOfARetirement_andStopsTheOldDirectory() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
             cluster.kill("d");
@@ -142,7 +142,7 @@ class GossipTest {
     }
 
     @Test
-    void memberThatLostItsOwnData_isTold_andStopsTheOldDirectory_alsoAfterARestart() {
+    void wipedMember_learnsOfARetirement_andEnforcesItAfterARestart() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
             wipe(cluster, "a");
@@ -161,11 +161,10 @@ class GossipTest {
     }
 
     /**
-     * The one that knows nothing meets a newcomer before it meets anybody who knows more: the newcomer is not its first
-     * one.
+     * A wiped member knows a's old directory only from gossip. It must still report a's new directory as a data loss.
      */
     @Test
-    void newcomer_isNotTakenForTheFirst_byOneThatOnlyHasItFromOthers() {
+    void replacementDirectory_isRecognizedFromGossipAlone() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.kill("a");
             cluster.noticeSilence();
@@ -186,7 +185,7 @@ class GossipTest {
     }
 
     @Test
-    void memberThatWasDown_letsTheNewcomerIn_asSoonAsItIsTold() {
+    void returningMember_admitsTheNewDirectory_afterGossip() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.kill("d");
             wipe(cluster, "a");
@@ -226,12 +225,14 @@ class GossipTest {
         }
     }
 
-    /** An id has had two holders, each linked to nodes that have never met the other: nobody knows which is right. */
+    /**
+     * Two nodes have used one id, each linked to members that never met the other. No member knows which one is right.
+     */
     @Test
-    void twoHolders_whoMetOneKeepsIt_whoMetTheOtherWaitsUntilThatIsSilent() {
+    void duplicateNodeId_peerSwitchesOnlyAfterSilence() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine first = cluster.engine("a");
-            // d has lost what it knew, and meets nobody but another a.
+            // d has lost its data, and meets only a second node with the id a.
             cluster.network.lose(message -> message.touches("d"));
             wipe(cluster, "d");
             cluster.time.run(TestCluster.SECOND);
@@ -260,9 +261,9 @@ class GossipTest {
         }
     }
 
-    /** Each has lost its data, and has heard of the other's old directory before it meets the new one. */
+    /** Both nodes have lost their data, and each learns of the other's old directory before it meets the new one. */
     @Test
-    void twoWiped_eachToldOfTheOther_replaceEachOther_withoutAStormOfHeartbeats() {
+    void twoWipedNodes_acceptEachOther_withoutAHeartbeatStorm() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             byte[] before = stored(cluster.engine("b"));
             cluster.kill("a", "c");
@@ -280,7 +281,7 @@ class GossipTest {
 
             assertThat(cluster.node("a").health().missing()).isEmpty();
             assertThat(cluster.node("c").health().missing()).isEmpty();
-            // Each node sends one to each other in a heartbeat interval, and one more when its last link is there.
+            // Each node sends one heartbeat to each member per interval, and one more when its last link comes up.
             assertThat(cluster.network.sent(Handshake.class)).hasSizeLessThan(60);
             cluster.network.heal();
             cluster.time.run(THREE_ROUNDS);
@@ -289,9 +290,9 @@ class GossipTest {
     }
 
     @Test
-    void linkToADirectory_thatOthersHaveRetired_ends() {
+    void linkToARetiredDirectory_ends() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
-            // Only d hears the living a; the others give its place away.
+            // Only d hears the running a; the others accept a replacement.
             TestEngine old = cluster.engine("a");
             cluster.network.lose(message -> message.touches("a"));
             cluster.noticeSilence();
@@ -313,7 +314,7 @@ class GossipTest {
     }
 
     @Test
-    void tableThatIsLost_isSentAgain() {
+    void lostTable_isResent() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             cluster.network.lose(message -> message.is(GossipMessage.class));
             wipe(cluster, "a");
@@ -338,7 +339,7 @@ class GossipTest {
             byte[] damaged = strange.clone();
             damaged[damaged.length - 1] ^= 1;
             tell(cluster, "c", "b", damaged);
-            // It does not know the session of b, which only linked members know.
+            // The sender does not know b's session, which only linked members know.
             Envelope forged = new Envelope("c", new DirectoryTableMessage(strange, true));
             cluster.network.repeat(new Sent("c", "b", forged));
             cluster.time.run(Duration.ofMillis(10));
@@ -353,7 +354,7 @@ class GossipTest {
     }
 
     @Test
-    void tableOfOneThatIsConfiguredInAnotherWay_isNotAskedFor_norGiven() {
+    void memberWithAnotherConfiguration_exchangesNoTable() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.kill("c");
             wipe(cluster, "a");
@@ -368,9 +369,9 @@ class GossipTest {
         }
     }
 
-    /** It is true whether it is on the disk or not; what is not there is told again. */
+    /** The table is valid even if it is not on disk; gossip resends whatever is lost. */
     @Test
-    void toldWhileTheDiskIsFull_isUsed_andKeptWhenTheDiskIsWell() {
+    void tableReceivedOnAFullDisk_isUsed_andStoredLater() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("a");
             cluster.kill("d");
@@ -392,9 +393,9 @@ class GossipTest {
         }
     }
 
-    /** A retirement is on its way to the disk while another table comes: it is not taken back by that. */
+    /** A second table arrives while a retirement is being stored, and must not undo it. */
     @Test
-    void toldWhileADirectoryIsBeingRemembered_losesNeither() {
+    void tableReceivedWhileAnotherIsStored_bothSurvive() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine oldA = cluster.engine("a");
             TestEngine oldC = cluster.engine("c");
@@ -425,7 +426,7 @@ class GossipTest {
     }
 
     @Test
-    void whatIsKnownOfAMember_thatIsTakenOutForAWhile_isKnownWhenItIsBack() {
+    void directoriesOfAMember_surviveItsTemporaryRemoval() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine old = cluster.engine("d");
             wipe(cluster, "d");

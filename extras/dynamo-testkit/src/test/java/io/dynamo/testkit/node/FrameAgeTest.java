@@ -10,7 +10,7 @@ import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A request that was under way for longer than {@code message.lifetime} is dropped. */
+/** A request that was in flight for longer than {@code message.lifetime} is dropped. */
 class FrameAgeTest {
 
     private static final Duration YOUNG = Duration.ofSeconds(55);
@@ -20,7 +20,7 @@ class FrameAgeTest {
         return cluster.core(node).figures().tooOld();
     }
 
-    /** A write on its way to c, and nothing else that could bring it there. */
+    /** Starts a cluster with a write in flight to c, and no other way for c to get it. */
     private static void holdWriteToC(TestCluster cluster) {
         cluster.network.hold(
                 message -> message.is(PutReplicaRequest.class) && message.to().equals("c"));
@@ -55,9 +55,9 @@ class FrameAgeTest {
     }
 
     @Test
-    void write_ofASenderWhoHeardNothingSinceThen_isAsOldAsWhatItHeard() {
+    void write_ofASenderWithoutRecentHeartbeats_countsAsOld() {
         try (TestCluster cluster = TestCluster.of(3, "message.lifetime", "5s")) {
-            // a hears no heartbeat of c any more, and does not know yet that its link is down.
+            // a no longer hears c's heartbeats, and does not yet know that the link is down.
             cluster.network.lose(
                     message -> message.from().equals("c") && message.to().equals("a"));
             cluster.time.run(Duration.ofMillis(2_900));

@@ -16,8 +16,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Opening a node returns when it is ready. With R = W = 1 a node alone is a quorum: it must still wait for another
- * member, which may know that it has lost its data.
+ * Opening a node returns when it is ready. With R = W = 1 one node is a quorum, but it must still wait for another
+ * member, which may know of a data loss.
  */
 class ReadinessTest {
 
@@ -25,7 +25,7 @@ class ReadinessTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @Test
-    void wipedNode_thatIsAQuorumAlone_opensWhenItIsLetIn_andAnswersNoReaders() {
+    void wipedNode_withAQuorumOfOne_opensWhenAdmitted_andRefusesReads() {
         try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
@@ -41,7 +41,7 @@ class ReadinessTest {
     }
 
     @Test
-    void wipedNode_firstAnswersLost_waitsUntilItIsJudged() {
+    void wipedNode_firstAnswersLost_waitsForAVerdict() {
         try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
@@ -58,9 +58,9 @@ class ReadinessTest {
     }
 
     @Test
-    void newcomer_whosePlaceIsTaken_throwsAfterTheTimeout() {
+    void duplicateNodeId_openThrowsAfterTheTimeout() {
         try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
-            // Taking over the address of a living node with a directory of its own.
+            // A node with its own directory takes over the address of a running node.
             cluster.changeEngine("b", new TestEngine());
             cluster.start("b");
 
@@ -72,7 +72,7 @@ class ReadinessTest {
     }
 
     @Test
-    void knownNode_isOpenAsSoonAsOneOtherLetsItIn() {
+    void knownNode_opensOnceOneMemberAdmitsIt() {
         try (TestCluster cluster = TestCluster.of(3, ALONE_IS_A_QUORUM)) {
             cluster.kill("a", "b");
             cluster.start("a");
@@ -85,9 +85,9 @@ class ReadinessTest {
         }
     }
 
-    /** A cluster that was down as a whole begins with somebody, and stays writeable (Dynamo §2). */
+    /** After a full outage one node has to start first, and it must accept writes (Dynamo §2). */
     @Test
-    void firstNodeOfACluster_nobodyAnswers_servesAfterTheTimeout() {
+    void firstNodeOfACluster_withoutAnswers_servesAfterTheTimeout() {
         try (TestCluster cluster = TestCluster.unstarted(3, ALONE_IS_A_QUORUM)) {
             cluster.start("a");
             long from = cluster.time.nowNanos();
@@ -103,7 +103,7 @@ class ReadinessTest {
     }
 
     @Test
-    void nodeWithoutOthers_waitsForNobody() {
+    void singleNode_opensAtOnce() {
         try (TestCluster cluster = TestCluster.of(1)) {
             long from = cluster.time.nowNanos();
 
@@ -114,7 +114,7 @@ class ReadinessTest {
     }
 
     @Test
-    void localCluster_lastNodeRestartedAlone_waitsForNobody() {
+    void localCluster_lastNodeRestartedAlone_opensAtOnce() {
         try (LocalCluster cluster =
                 DynamoNode.local(2, DynamoConfig.empty().with("quorum.r", 1).with("quorum.w", 1))) {
             cluster.kill("a");

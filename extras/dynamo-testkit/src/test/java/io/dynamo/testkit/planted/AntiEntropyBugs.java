@@ -29,5 +29,5 @@ final class AntiEntropyBugs {
                             "boolean wanted = false;")
                     .breaks("I4")
                     .inProfile("repair")
-                    .failsTest("ExchangeTest", "whatTheOtherLacks_goes_andNothingComes"));
+                    .failsTest("ExchangeTest", "responderBehind_getsTheMissingRecords_andSendsNone"));
 }

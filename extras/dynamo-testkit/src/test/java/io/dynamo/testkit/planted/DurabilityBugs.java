@@ -27,12 +27,12 @@ final class DurabilityBugs {
                     .in("WriteBuffer", "if (before >= max) {", "if (before >= 100 * max) {")
                     .breaks("I11")
                     .inProfile("buffered")
-                    .failsTest("WriteBufferTest", "atTheBound_aWriteWaitsForTheDisk"),
+                    .failsTest("WriteBufferTest", "write_atTheBufferLimit_waitsForTheDisk"),
             PlantedBug.named("a durable write is acknowledged from the write buffer")
                     .in("RecordPolicy", "entriesMax, true, 0)", "entriesMax, true, aheadMax)")
                     .breaks("I8")
                     .inProfile("buffered")
-                    .failsTest("WriteBufferTest", "acknowledgementThatMustBeSynced_waitsForTheDisk"),
+                    .failsTest("WriteBufferTest", "durableWrite_waitsForTheDisk"),
             PlantedBug.named("with one-of-n, the chosen replica is not asked to sync")
                     .in("WriteRequest", "|| peer == syncing;", "|| peer == syncing && peer.isSelf();")
                     .breaks("I8")

@@ -21,22 +21,22 @@ final class HandoffBugs {
                     .in("PendingHandoffs", " || !record.set().equals(sent)", "")
                     .breaks("HINT", "I1", "I6", "I8")
                     .inProfile("fallbacks")
-                    .failsTest("HandoffTest", "newWriteDuringDelivery_staysAndGoesAgain"),
+                    .failsTest("HandoffTest", "writeDuringDelivery_isKeptAndDeliveredLater"),
             PlantedBug.named("a hint is deleted when the first of its targets has it")
                     .in("PendingHandoffs", "record.hint().without(target)", "Hint.NONE")
                     .breaks("HINT", "I1", "I6", "I8")
                     .inProfile("fallbacks")
-                    .failsTest("HandoffTest", "twoTargets_itGoesWhenBothHaveIt"),
+                    .failsTest("HandoffTest", "hintWithTwoTargets_isDeletedWhenBothHaveIt"),
             PlantedBug.named("hints are not delivered after a restart")
                     .in("PendingHandoffs", "hints.mayBeIn(partition);", "")
                     .breaks("HEAL", "I8")
                     .inProfile("fallbacks")
-                    .failsTest("HandoffTest", "hint_survivesRestartOfItsHolder"),
+                    .failsTest("HandoffTest", "hint_survivesRestartOfItsFallback"),
             PlantedBug.named("missed writes are not recorded")
                     .in("WriteRequest", "if (!missed.isEmpty()) {", "if (missed.size() > 9) {")
                     .breaks("I4")
                     .inProfile("missed-writes")
-                    .failsTest("MissedWritesTest", "ownerThatMissedAWrite_isSentItWhenItReturns_withoutAnyRead"),
+                    .failsTest("MissedWritesTest", "missedWrite_isDeliveredWhenItsOwnerReturns"),
             PlantedBug.named("a missed write counts as delivered when it is sent")
                     .in("Handoff", "open.add(request);", """
                         open.add(request);

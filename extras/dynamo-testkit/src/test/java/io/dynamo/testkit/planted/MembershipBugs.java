@@ -21,7 +21,7 @@ final class MembershipBugs {
                     .in("Gossip", "directories.learn(theirs.only(links::containsKey));", "")
                     .breaks("I10")
                     .inProfile("returns")
-                    .failsTest("GossipTest", "memberThatKnowsLess_hasTheSame_whoeverBeginsTheRound"),
+                    .failsTest("GossipTest", "staleMember_catchesUp_whicheverSideInitiates"),
             PlantedBug.named("gossip does not spread retired data directories")
                     .in(
                             "DataDirectoryRegistry",
@@ -48,7 +48,7 @@ final class MembershipBugs {
                             "recovery().ownersChange(owned, new BitSet())")
                     .breaks("I4", "I6", "I8", "I1")
                     .inProfile("growing")
-                    .failsTest("StoreQuorumTest", "largerN_copiesWhatIsThere_beforeNewOwnersAnswer"),
+                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
             PlantedBug.named("after N is raised, empty replicas answer reads")
                     .in(
                             "ClusterStates",
@@ -60,7 +60,7 @@ final class MembershipBugs {
                             "recovery().ownersChange(owned, state.changesN() ? new BitSet() : moving)")
                     .breaks("I4", "I6", "I8")
                     .inProfile("growing")
-                    .failsTest("StoreQuorumTest", "largerN_copiesWhatIsThere_beforeNewOwnersAnswer"),
+                    .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
             PlantedBug.named("a former owner keeps its records")
                     .in("FormerRecords", "if (!data.replica().owns(key)) {", "if (partition < 0) {")
                     .breaks("PURGE")

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/** Loads all classes of this project anew, tests included, and replaces some of them. Libraries are shared. */
+/** Reloads all classes of this project, tests included, and replaces some of them. Libraries are shared. */
 final class PatchedClassLoader extends ClassLoader {
 
     private static final String PROJECT = "io.dynamo.";

@@ -20,7 +20,7 @@ class PatchedProductTest {
     }
 
     @Test
-    void patch_ofAnotherModule_isWhatATestRuns() {
+    void patch_ofAnotherModule_affectsAScriptedTest() {
         Patch wrong = new Patch("api/WriteId", "public String toString() {", """
             public long random() {
                 return 3;
@@ -36,7 +36,7 @@ class PatchedProductTest {
     }
 
     @Test
-    void patch_ofANestedClass_isWhatASimulationRuns() {
+    void patch_ofANestedClass_affectsASimulation() {
         PatchedProduct withoutEvents = new PatchedProduct(List.of(new Patch("VirtualScheduler", "what.run();", "")));
 
         assertThat(withoutEvents.simulate(1, "calm")).anyMatch(violation -> violation.startsWith("START"));

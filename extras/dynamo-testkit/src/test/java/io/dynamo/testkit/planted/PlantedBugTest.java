@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("deep")
 class PlantedBugTest {
 
-    // If every second seed finds a bug, all of these miss it after one change of the product in 4,096.
+    // If every second seed finds a bug, the chance that all of these miss it is 1 in 4,096.
     private static final int SEEDS = 12;
 
     @ParameterizedTest

@@ -12,19 +12,19 @@ final class PurgeBugs {
                     .in("Tombstones", "batch.raiseTo(Durability.SYNC);", "")
                     .breaks("I5")
                     .inProfile("deletes")
-                    .failsTest("PurgeTest", "vote_isWrittenWithASync"),
+                    .failsTest("PurgeTest", "vote_isSynced"),
             PlantedBug.named("a purge removes a record that has changed since the vote")
                     .in("Tombstones", "record.digest(one.key()).equals(one.digest())", "true")
                     .in("Tombstones", "queue.isDue(one.key(), record.set(), runtime.wallMillis())", "true")
                     .breaks("I1", "I5", "I6")
                     .inProfile("deletes")
-                    .failsTest("PurgeTest", "writeThatComesBeforeTheOrder_isKept"),
+                    .failsTest("PurgeTest", "writeBeforeTheOrder_isKept"),
             PlantedBug.named("an expiring value is purged before it expires")
                     .in("PurgeQueue", "endMillis = Math.max(endMillis, version.expiresAtMillis());", "")
                     .in("PurgeQueue", "return endMillis + policy.millis();", "return endMillis;")
                     .breaks("I5")
                     .inProfile("expiry")
-                    .failsTest("PurgeTest", "expiredRecord_isRemovedFromEveryOwner_andNotBeforeItIsOldEnough"),
+                    .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyWhenOldEnough"),
             PlantedBug.named("pruning restarts the counter of an actor that is in use")
                     .in(
                             "ObsoleteEntries",
@@ -52,6 +52,5 @@ final class PurgeBugs {
                     .breaks("I3")
                     .inProfile("deletes")
                     .failsTest(
-                            "VectorPruningTest",
-                            "entriesOfEndedIncarnations_arePrunedByEveryOwner_andNotBeforeTheyAreOldEnough"));
+                            "VectorPruningTest", "entriesOfEndedIncarnations_arePrunedOnEveryOwner_onlyWhenOldEnough"));
 }

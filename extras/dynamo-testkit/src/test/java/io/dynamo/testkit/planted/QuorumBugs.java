@@ -46,7 +46,7 @@ final class QuorumBugs {
                     .in("ReadRequest", "key.key(), merged, false", "key.key(), merged.lastWriteOnly(), false")
                     .breaks("I1", "I6")
                     .inProfile("swarm")
-                    .failsTest("ReadTest", "readRepair_staleSelfAndSeveralSidesAtOnce_allEndEqual"),
+                    .failsTest("ReadTest", "readRepair_coordinatorAndOthersStale_allConverge"),
             PlantedBug.named("read repair skips stale replicas")
                     .in(
                             "ReadRequest",

@@ -15,7 +15,7 @@ final class RecoveryBugs {
                             "boolean isRecovering = false;")
                     .breaks("I6")
                     .inProfile("returns")
-                    .failsTest("DiskLossRecoveryTest", "wipedNode_isLetIn_takesWrites_answersNoReaders_thenAll"),
+                    .failsTest("DiskLossRecoveryTest", "wipedNode_acceptsWrites_andRefusesReadsUntilRecovered"),
             PlantedBug.named("a recovering node copies from only one owner")
                     .in(
                             "PartitionRecovery",
@@ -36,9 +36,7 @@ final class RecoveryBugs {
                     .in("RecoveryState", "put(next.bytes())", "put(Progress.DONE.bytes())")
                     .breaks("I1", "I6")
                     .inProfile("returns")
-                    .failsTest(
-                            "DiskLossRecoveryTest",
-                            "crashDuringRecovery_isRecoveringAfterIt_alsoBeforeAnyMemberSaysSo"),
+                    .failsTest("DiskLossRecoveryTest", "crashDuringRecovery_nodeRestartsAsRecovering"),
             PlantedBug.named("a rollback that the engine has detected is ignored")
                     .in(
                             "RolledBackStorage",
@@ -47,10 +45,10 @@ final class RecoveryBugs {
                     .in("DirectoryHighWaterMarks", "known == null", "true")
                     .breaks("I1", "I6")
                     .inProfile("disks")
-                    .failsTest("RestoredDirectoryTest", "diskThatSaysThatItRolledBack_answersNoReaders_untilCaughtUp"),
+                    .failsTest("RestoredDirectoryTest", "rolledBackDisk_refusesReads_untilRecovered"),
             PlantedBug.named("members do not recognise an old copy of a data directory")
                     .in("DirectoryHighWaterMarks", "known == null", "true")
                     .breaks("I1", "I5", "I6")
                     .inProfile("returns")
-                    .failsTest("RestoredDirectoryTest", "copyThatIsPutBack_isToldByTheOthers_andCatchesUp"));
+                    .failsTest("RestoredDirectoryTest", "restoredCopy_isDetectedByPeers_andRecovers"));
 }

@@ -21,7 +21,7 @@ final class RetryBugs {
                     .in("ForwardRequest", "mayBeMintedElsewhere |= mayBeMinted;", "")
                     .breaks("I3")
                     .inProfile("swarm")
-                    .failsTest("WriteIdTest", "forwardedPut_firstCoordinatorUnheard_doesNotComeBackAfterItWasReplaced"),
+                    .failsTest("WriteIdTest", "forwardedPut_firstCoordinatorSilent_replacedValueStaysReplaced"),
             PlantedBug.named("a warned coordinator mints without reading first")
                     .in(
                             "Coordinator",

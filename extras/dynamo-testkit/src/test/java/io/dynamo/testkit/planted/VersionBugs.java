@@ -20,7 +20,7 @@ final class VersionBugs {
                             "Incarnation.of(Math.max(runtime.wallMillis(), last + 1) / 10_000 * 10_000, directory, 0)")
                     .breaks("I9")
                     .inProfile("swarm")
-                    .failsTest("MintingTest", "cleanStop_provesNothing_andTheNextStartDrawsANewIncarnation"),
+                    .failsTest("MintingTest", "cleanStop_nextStartStillDrawsANewIncarnation"),
             PlantedBug.named("a failed commit does not end the incarnation")
                     .in("Replica", "incarnations.end(failure);", "")
                     .breaks("I9")
@@ -42,7 +42,7 @@ final class VersionBugs {
         """)
                     .breaks("I1", "I6")
                     .inProfile("swarm")
-                    .failsTest("ContextTest", "blindPut_makesASiblingOfWhateverIsThere"),
+                    .failsTest("ContextTest", "blindPut_becomesASiblingOfExistingValues"),
             PlantedBug.named("a version vector is truncated to three entries")
                     .in("Truncation", "if (after.context().entries() <= entriesMax) {", """
                         if (after.context().entries() > 3) {
@@ -69,8 +69,7 @@ final class VersionBugs {
                                     + " ? record.set().merge(received).lastWriteOnly() : received)")
                     .breaks("I1", "I4", "I6", "I12")
                     .inProfile("clocks")
-                    .failsTest(
-                            "LastWriteWinsTest", "lww_winnerIsReplacedByALowerTimestamp_theVersionThatLostIsNotLost"),
+                    .failsTest("LastWriteWinsTest", "lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives"),
             PlantedBug.named("an expired winner uncovers the version that lost")
                     .in("NodeByteStore", "read.set().lastWriteOnly()", """
                         VersionSet.of(read.set().context(), read.set().versions().stream()
@@ -93,5 +92,5 @@ final class VersionBugs {
                         """)
                     .breaks("I9")
                     .inProfile("expiry")
-                    .failsTest("ExpiryTest", "theInstant_isTheMinters_andTravelsAsItIs"));
+                    .failsTest("ExpiryTest", "expiry_isSetByTheCoordinator_andReplicatedUnchanged"));
 }

@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A node that lost its data rejoins, and serves no reads until it has recovered (design, §5 and §8). */
+/** A node that lost its data rejoins, and serves no reads until it has recovered (ADR 0024). */
 class DiskLossRecoveryTest {
 
     private static final String[] FEW = {"cluster.partitions", "8"};
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** It is dead, its disk is empty, and it is started again. */
+    /** Kills a node, and restarts it on an empty disk. */
     private static void wipe(TestCluster cluster, String id) {
         cluster.kill(id);
         cluster.changeEngine(id, new TestEngine());
@@ -53,7 +53,7 @@ class DiskLossRecoveryTest {
         }
     }
 
-    /** What it answers out of itself. */
+    /** Returns the values that a node reads from its own data alone. */
     private static List<String> alone(TestCluster cluster, String id, String key) {
         cluster.network.lose(message -> message.touches(id));
         try {
@@ -64,7 +64,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void wipedNode_isLetIn_takesWrites_answersNoReaders_thenAll() {
+    void wipedNode_acceptsWrites_andRefusesReadsUntilRecovered() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -109,7 +109,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void newDirectory_answersNoReaders_beforeAllMembersSaidWhatTheyKnow() {
+    void newDirectory_refusesReads_untilAllMembersHaveAnswered() {
         try (TestCluster cluster = TestCluster.unstarted(3, FEW)) {
             cluster.start("a");
             cluster.start("b");
@@ -128,7 +128,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void firstDirectory_withoutAnswerInTime_serves_andRecoversWhenAMemberKnowsAnEarlierOne() {
+    void firstDirectory_servesAfterTheTimeout_andRecoversIfAnEarlierOneIsKnown() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.touches("a"));
@@ -148,7 +148,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void oldDirectory_thatComesBack_stops() {
+    void retiredDirectory_thatComesBack_stops() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine old = cluster.engine("a");
             wipe(cluster, "a");
@@ -165,7 +165,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void livingHolder_newcomerIsRefused_andGoesOnAsking() {
+    void duplicateNodeId_newcomerIsRefused_andKeepsAsking() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             wipe(cluster, "a");
             cluster.time.run(TestCluster.SECOND);
@@ -177,9 +177,9 @@ class DiskLossRecoveryTest {
         }
     }
 
-    /** Nobody was heard for long, as this node stood still: that says nothing of the holder. */
+    /** This node was paused and heard no member, so the silence says nothing about the directory's node. */
     @Test
-    void memberThatStoodStill_givesNobodysPlaceAway() {
+    void pausedMember_doesNotRetireADirectoryForItsSilence() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message -> message.touches("b"));
             cluster.standStill("b");
@@ -206,9 +206,9 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void heartbeatOfAnEarlierRun_thatComesLate_takesNobodysPlace() {
+    void lateHeartbeatOfAnEarlierIncarnation_retiresNoDirectory() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            // A directory that b never knew: a came on it, and on another one before b heard of it.
+            // b never knew this directory: a started on it, and moved to another one before b heard of it.
             cluster.kill("a");
             cluster.changeEngine("a", new TestEngine());
             cluster.network.lose(message -> message.touches("b"));
@@ -233,9 +233,9 @@ class DiskLossRecoveryTest {
         }
     }
 
-    /** What the disk says of it by then may be lost in a crash. */
+    /** The new directory is not on disk yet, and a crash could still lose it. */
     @Test
-    void secondHeartbeatOfANewDirectory_whileTheFirstIsBeingRemembered_isNotTakenForAKnownOne() {
+    void newDirectory_whileBeingStored_isNotTreatedAsKnown() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a", "c");
@@ -260,7 +260,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void wipedNode_whoseSettingsDifferToo_isToldThatItIsRecovering() {
+    void wipedNode_withDifferentSettings_stillLearnsOfItsDataLoss() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
@@ -283,7 +283,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void directoryThatCouldNotBeRemembered_isRememberedWithTheNextHeartbeat() {
+    void directoryThatFailedToStore_isStoredAtTheNextHeartbeat() {
         try (TestCluster cluster = TestCluster.unstarted(2, FEW)) {
             cluster.start("a");
             cluster.engine("a").failsWrites = true;
@@ -300,7 +300,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void ownerThatReadsButTakesNoWrites_holdsNobodyUp() {
+    void readOnlyOwner_doesNotBlockRecovery() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -318,7 +318,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void memberThatWasDownMeanwhile_letsTheNewcomerIn() {
+    void returningMember_admitsTheNewDirectory() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("c");
@@ -338,7 +338,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void crashDuringRecovery_isRecoveringAfterIt_alsoBeforeAnyMemberSaysSo() {
+    void crashDuringRecovery_nodeRestartsAsRecovering() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -360,7 +360,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void crashBeforeAnybodyJudged_isUndecidedAfterIt() {
+    void crashBeforeAnyVerdict_nodeRestartsAsUndecided() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.network.lose(message -> message.touches("a"));
             wipe(cluster, "a");
@@ -374,7 +374,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void recoveredNode_staysComplete_whateverMembersStillSay() {
+    void recoveredNode_ignoresOutdatedVerdicts() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             wipe(cluster, "a");
             letIn(cluster, "a");
@@ -438,7 +438,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void allWiped_oneAfterTheOther_theyServe_andSayThatDataIsLost() {
+    void allWipedInTurn_serve_andReportDataLoss() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
@@ -460,7 +460,7 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void onlyOwner_wiped_servesAtOnce_andSaysThatDataIsLost() {
+    void onlyOwnerWiped_servesAtOnce_andReportsDataLoss() {
         try (TestCluster cluster =
                 TestCluster.of(3, "cluster.partitions", "8", "quorum.n", "1", "quorum.r", "1", "quorum.w", "1")) {
             wipe(cluster, "a");
@@ -471,9 +471,9 @@ class DiskLossRecoveryTest {
         }
     }
 
-    /** What was held for it goes to it as soon as it is linked to, without being asked for. */
+    /** Hints for the node are delivered as soon as it is linked, without a request. */
     @Test
-    void hintsForAWipedNode_goToItAtOnce() {
+    void hintsForAWipedNode_areDeliveredAtOnce() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("a");

@@ -45,7 +45,7 @@ class IdentityTest {
     }
 
     @Test
-    void clusterNameOrPartitionsChangedOverAnExistingDirectory_isRefusedBothValuesNamed() {
+    void changedClusterNameOrPartitions_areRefusedWithBothValues() {
         try (TestCluster cluster = TestCluster.of(1, "cluster.name", "shop", "cluster.partitions", "64")) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.kill("a");
@@ -57,9 +57,9 @@ class IdentityTest {
         }
     }
 
-    /** The owners of a key change with the members, and its data does not follow yet. */
+    /** Other members mean other owners, and the data would not follow. */
     @Test
-    void membersChangedOverAnExistingDirectory_areRefusedBothNamed_andServeWhenRestored() {
+    void changedMembers_areRefusedWithBothLists_untilRestored() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
@@ -79,9 +79,9 @@ class IdentityTest {
         }
     }
 
-    /** More replicas are other owners too: two new ones would outvote the one that has the data. */
+    /** A larger N also means other owners: two new ones would outvote the one that has the data. */
     @Test
-    void replicasOfAStoreWithDataChanged_areRefused_ofANewStoreNot() {
+    void changedN_isRefusedOnlyForAStoreWithData() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1")) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.text("a").put(cluster.keyOn("a", 1), "one", Context.none());
@@ -96,7 +96,7 @@ class IdentityTest {
     }
 
     @Test
-    void directoryWithoutAPlacement_storesThePresentOne() {
+    void directoryWithoutAPlacement_storesTheCurrentOne() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.kill("a");
             byte[] identity = cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key());
@@ -124,11 +124,11 @@ class IdentityTest {
     }
 
     @Test
-    void hashChangedOverAnExistingDirectory_isRefusedBothValuesNamed() {
+    void changedHash_isRefusedWithBothValues() {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.kill("a");
-            // There is one hash today: a directory of another one is made by hand.
+            // There is only one hash function, so the directory is edited by hand.
             changeIdentity(cluster, "ring.hash=md5", "ring.hash=sha1");
 
             assertThatThrownBy(() -> cluster.start("a"))
@@ -138,7 +138,7 @@ class IdentityTest {
     }
 
     @Test
-    void directoryOfAnotherFormat_isRefusedBothValuesNamed() {
+    void directoryOfAnotherFormat_isRefusedWithBothValues() {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.kill("a");
             changeIdentity(cluster, "format=1", "format=2");
@@ -157,7 +157,7 @@ class IdentityTest {
     }
 
     @Test
-    void nodeIdChangedOverAnExistingDirectory_isRefusedBothValuesNamed() {
+    void changedNodeId_isRefusedWithBothValues() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.kill("a", "b");
             cluster.changeEngine("a", cluster.engine("b"));
@@ -169,7 +169,7 @@ class IdentityTest {
     }
 
     @Test
-    void fatalAnswer_toAnEarlierRun_isIgnored() {
+    void fatalAnswer_toAnEarlierIncarnation_isIgnored() {
         try (TestCluster cluster = TestCluster.of(3)) {
             TestEngine old = cluster.engine("a");
             cluster.kill("a");
@@ -196,7 +196,7 @@ class IdentityTest {
     }
 
     @Test
-    void answer_toAnEarlierRun_isIgnoredWhateverItSays() {
+    void anyAnswer_toAnEarlierIncarnation_isIgnored() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.time.run(Duration.ofSeconds(2));
             Sent accepted = lastAnswer(cluster, "a", HandshakeResponse::accepted);
@@ -212,7 +212,7 @@ class IdentityTest {
     }
 
     @Test
-    void refusal_toAnEarlierRun_leavesTheLink() {
+    void refusal_toAnEarlierIncarnation_keepsTheLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.kill("a");
             cluster.start("a", "limits.value", "2MiB");
@@ -228,7 +228,7 @@ class IdentityTest {
     }
 
     @Test
-    void heartbeatOfAnEarlierRun_thatComesLate_leavesTheLinkToThePresentOne() {
+    void lateHeartbeatOfAnEarlierIncarnation_keepsTheCurrentLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
             Sent old = cluster.network.sent(Handshake.class).stream()
                     .filter(sent -> sent.to().equals("a"))
@@ -246,7 +246,7 @@ class IdentityTest {
     }
 
     @Test
-    void answerToAnOlderHeartbeat_thatComesLate_leavesTheLinkToThePresentRun() {
+    void lateAnswerToAnOlderHeartbeat_keepsTheCurrentLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
             Sent old = lastAnswer(cluster, "a", HandshakeResponse::accepted);
             cluster.restart("b");
@@ -268,10 +268,10 @@ class IdentityTest {
     }
 
     @Test
-    void secondNodeOfALivingId_isRefused() {
+    void duplicateNodeId_isRefused() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
-            // Taking over the address of a living node with a directory of its own.
+            // A node with its own directory takes over the address of a running node.
             cluster.changeEngine("b", new TestEngine());
             cluster.start("b");
             cluster.time.run(Duration.ofSeconds(5));
@@ -286,7 +286,7 @@ class IdentityTest {
     }
 
     @Test
-    void storageThatCannotBeRead_endsTheLinksAndNotTheNode() {
+    void unreadableStorage_endsTheLinksButNotTheNode() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.engine("b").failsReads = true;
             cluster.time.run(Duration.ofSeconds(5));
@@ -328,7 +328,7 @@ class IdentityTest {
         "limits.record, 8MiB",
         "limits.siblings-max, 200",
     })
-    void settingThatReplicasMustAgreeOn_isComparedAndADifferenceRefusedByName(String name, String value) {
+    void differentSharedSetting_isRefusedByName(String name, String value) {
         try (TestCluster cluster = TestCluster.unstarted(2)) {
             cluster.start("a");
             cluster.start("b", name, value);
@@ -343,7 +343,7 @@ class IdentityTest {
 
     @ParameterizedTest
     @CsvSource({"stores.notes.r, 1", "stores.notes.w, 1", "request.timeout, 2s", "limits.in-flight, 50"})
-    void settingOfOneNodeOnly_isNotCompared(String name, String value) {
+    void localSetting_isNotCompared(String name, String value) {
         try (TestCluster cluster = TestCluster.unstarted(2, "stores.notes.n", "2")) {
             cluster.start("a");
             cluster.start("b", name, value);

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A node on an old copy of its data directory learns that, and serves reads again after recovery. */
+/** A node on an old copy of its data directory detects the rollback, and serves reads again after recovery. */
 class RestoredDirectoryTest {
 
     private static final String[] FEW = {"cluster.partitions", "8"};
@@ -34,7 +34,7 @@ class RestoredDirectoryTest {
         assertThat(recoveryProgress(cluster, id)).isEmpty();
     }
 
-    /** What it answers out of itself. */
+    /** Returns the values that a node reads from its own data alone. */
     private static List<String> alone(TestCluster cluster, String id, String key) {
         cluster.network.lose(message -> message.touches(id));
         try {
@@ -51,7 +51,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void diskThatSaysThatItRolledBack_answersNoReaders_untilCaughtUp() {
+    void rolledBackDisk_refusesReads_untilRecovered() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine older = cluster.engine("a").copy();
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
@@ -95,7 +95,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void regressionThatCouldNotBeKept_isFoundAgain() {
+    void rollbackThatFailedToStore_isDetectedAgain() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine older = cluster.engine("a").copy();
             older.detectedRollback = "3 synced changes are missing";
@@ -117,7 +117,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void copyThatIsPutBack_isToldByTheOthers_andCatchesUp() {
+    void restoredCopy_isDetectedByPeers_andRecovers() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine copy = cluster.engine("a").copy();
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
@@ -136,7 +136,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void copyOfAnEarlierRun_isToldByTheOthers() {
+    void copyOfAnEarlierIncarnation_isDetectedByPeers() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine copy = cluster.engine("a").copy();
             cluster.restart("a");
@@ -149,9 +149,9 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** What nobody was told of it is told by the next run. */
+    /** A start that no member saw is reported by the next incarnation. */
     @Test
-    void copyThatRanAloneFirst_isNoticedAllTheSame() {
+    void copyThatRanAloneFirst_isStillDetected() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine copy = cluster.engine("a").copy();
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
@@ -171,7 +171,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void nodeThatIsRestarted_isNoOlderCopy() {
+    void restartedNode_isNotMistakenForACopy() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             for (int i = 0; i < 5; i++) {
@@ -190,9 +190,9 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** Who has been told of a run is not deceived by what that has found. */
+    /** A member that missed some starts does not mistake the node for an old copy. */
     @Test
-    void nodeThatIsRestarted_whileAnotherIsDown_isNoOlderCopy() {
+    void restartedNode_whileAnotherIsDown_isNotMistakenForACopy() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.kill("c");
             for (int i = 0; i < 5; i++) {
@@ -209,7 +209,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void whoeverHeardOfALaterState_knowsItAfterARestart() {
+    void peer_afterItsOwnRestart_stillDetectsACopy() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             TestEngine copy = cluster.engine("a").copy();
             cluster.restart("a");
@@ -239,7 +239,7 @@ class RestoredDirectoryTest {
     }
 
     @Test
-    void copyThatHoldsWhatWasPurged_dropsIt_andKeepsWhatWasNot() {
+    void restoredCopy_dropsPurgedRecords_andKeepsTheOthers() {
         try (TestCluster cluster = purging()) {
             cluster.text("a").put("k", "v", Context.none(), Option.w(3));
             cluster.text("a").put("other", "w", Context.none(), Option.w(3));
@@ -257,9 +257,9 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** As a member that was taken out of the configuration, whose directory nobody else has seen since. */
+    /** Like a member that was taken out of the configuration, and whose directory no other member has seen since. */
     @Test
-    void copyOfWhichNobodyHasHeardALaterState_isKnownByTheNumbersOfVotes() {
+    void copyWithAPlausibleSequence_isDetectedByItsVoteNumber() {
         try (TestCluster cluster = purging()) {
             cluster.text("a").put("k", "v", Context.none(), Option.w(3));
             TestEngine copy = cluster.engine("c").copy();
@@ -276,9 +276,12 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** The only one that knows comes late: what the two others acknowledged meanwhile stays. */
+    /**
+     * The only member that can detect the copies returns late. Writes that the two others acknowledged meanwhile must
+     * stay.
+     */
     @Test
-    void twoCopies_whileTheThirdIsDown_keepWhatWasWrittenSince() {
+    void twoCopies_whileTheThirdIsDown_keepNewerWrites() {
         try (TestCluster cluster = purging()) {
             String key = "k";
             String next = cluster.keyNextTo(key);
@@ -307,9 +310,9 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** It may drop it again, with all else that is as old as what was removed elsewhere. */
+    /** The node may still drop the write, along with all data as old as the purged records. */
     @Test
-    void whatIsKeptForANodeThatRolledBack_isLetGoOnlyWhenThatHasCaughtUp() {
+    void hintsForARolledBackNode_areKeptUntilItHasRecovered() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             String key = cluster.keyNotOn("d", 3);
             TestEngine older = cluster.engine("a").copy();
@@ -338,9 +341,9 @@ class RestoredDirectoryTest {
         return Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 8);
     }
 
-    /** An owner of one partition may be away for long; all else that is kept for the node need not wait for that. */
+    /** An owner of one partition may be down for long; hints for the node's other partitions need not wait for it. */
     @Test
-    void partitionThatLags_holdsNoOtherUp() {
+    void laggingPartition_blocksNoOther() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine older = cluster.engine("a").copy();
             older.detectedRollback = "3 synced changes are missing";
@@ -374,7 +377,7 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** What of a copy is kept for others is as old as the rest. */
+    /** The hints in a restored copy are as outdated as its records. */
     @Test
     void copyOfAFallback_dropsItsHints() {
         try (TestCluster cluster = TestCluster.of(

@@ -56,7 +56,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void recordHandedOverTwice_isNotInTheCache() {
+    void handedOffRecord_isNotCached() {
         arrives(written(1));
         arrives(written(1));
 
@@ -64,7 +64,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void recordThatARequestReads_isInTheCacheFromThenOn() {
+    void recordReadByARequest_isCached() {
         arrives(written(1));
         asked();
 
@@ -73,7 +73,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void recordThatIsWrittenAgain_isInTheCacheAsItIsNow() {
+    void overwrittenRecord_isUpdatedInTheCache() {
         arrives(written(1));
         arrives(written(2));
 
@@ -82,7 +82,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void engineInMemory_recordOfAWrite_isReadOnceFromIt() {
+    void memoryEngine_writeReadsItsRecordOnce() {
         engine.isInMemory = true;
         replica = TestReplica.on(engine);
         arrives(written(1));
@@ -95,7 +95,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void engineInMemory_anotherRecord_takesThePlaceOfTheLast() {
+    void memoryEngine_cachesOnlyTheLastRecord() {
         engine.isInMemory = true;
         replica = TestReplica.on(engine);
         arrives(written(1));
@@ -109,7 +109,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void engineInMemory_writeThatIsDenied_isReadAnew() {
+    void memoryEngine_afterAFailedWrite_recordIsReadAgain() {
         engine.isInMemory = true;
         replica = TestReplica.on(engine);
         arrives(written(1));
@@ -122,7 +122,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void recordThatIsCompared_isNotInTheCache_andIsReadFromThereIfItIs() {
+    void antiEntropy_readsTheCache_butDoesNotFillIt() {
         arrives(written(1));
         inspected();
 

@@ -41,7 +41,7 @@ class CommitOrderTest {
         replica.commitStaged();
     }
 
-    /** 1 is written, 2 is on its way, 3 is refused at once. */
+    /** 1 is written, 2 is pending, 3 is refused at once. */
     private void refusedWhileAnotherIsOnItsWay() {
         arrives(1);
         engine.holdsWrites = true;
@@ -52,7 +52,7 @@ class CommitOrderTest {
     }
 
     @Test
-    void batchRefusedBeforeAnEarlierOneIsWritten_endsAfterIt_andTheEarlierOneIsSeen() {
+    void refusedBatch_completesAfterAnEarlierPendingOne() {
         refusedWhileAnotherIsOnItsWay();
         assertThat(replica.peek(KEY)
                         .context()
@@ -66,7 +66,7 @@ class CommitOrderTest {
     }
 
     @Test
-    void writeBuiltWhileABatchIsRefusedBeforeAnEarlierOne_keepsTheEarlierOne() {
+    void writeAfterARefusedBatch_keepsTheEarlierPendingOne() {
         refusedWhileAnotherIsOnItsWay();
         arrives(4);
 

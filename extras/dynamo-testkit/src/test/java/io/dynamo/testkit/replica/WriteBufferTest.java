@@ -60,7 +60,7 @@ class WriteBufferTest {
     }
 
     @Test
-    void atTheBound_aWriteWaitsForTheDisk() {
+    void write_atTheBufferLimit_waitsForTheDisk() {
         try (TestCluster cluster = cluster(2)) {
             hold(cluster);
             cluster.text("a").put("k1", "v", Context.none());
@@ -75,7 +75,7 @@ class WriteBufferTest {
     }
 
     @Test
-    void acknowledgementThatMustBeSynced_waitsForTheDisk() {
+    void durableWrite_waitsForTheDisk() {
         try (TestCluster cluster = cluster(10)) {
             hold(cluster);
             assertThatThrownBy(() -> cluster.text("a").put("k", "v", Context.none(), Option.durable(1), SOON))
@@ -85,7 +85,7 @@ class WriteBufferTest {
     }
 
     @Test
-    void crash_losesWhatWasNotWritten_andNoDotIsUsedAgain() {
+    void crash_losesBufferedWrites_andReusesNoDot() {
         try (TestCluster cluster = cluster(10)) {
             hold(cluster);
             cluster.text("a").put("k", "v", Context.none());

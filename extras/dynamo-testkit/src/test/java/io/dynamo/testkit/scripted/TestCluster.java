@@ -79,7 +79,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public static TestCluster unstarted(int nodes, String... settings) {
-        // Reads ask no more than they must, and nobody else asks, so that tests know who is asked.
+        // Settings without extra reads or background repair, so that tests know which replicas are asked.
         return new TestCluster(
                 nodes,
                 with(
@@ -95,7 +95,7 @@ public final class TestCluster implements AutoCloseable {
         return all;
     }
 
-    /** Starts a node on its disk; settings are laid over those of the cluster. */
+    /** Starts a node on its disk; its settings override those of the cluster. */
     public void start(String id, String... settings) {
         CompletableFuture<NodeCore> started = starting(id, settings);
         time.runUntil(started::isDone, Duration.ofMinutes(1));
@@ -106,7 +106,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Begins to start a node: it is among the others once its disk lets it. */
+    /** Begins to start a node, which joins the others once its disk completes the writes. */
     public CompletableFuture<NodeCore> starting(String id, String... settings) {
         TestRuntime runtime = new TestRuntime(time, nextSeed++, wallOffsetMillis.getOrDefault(id, 0L));
         NodeSettings read =
@@ -132,7 +132,7 @@ public final class TestCluster implements AutoCloseable {
                 () -> running.values().stream()
                         .allMatch(one -> one.node().health().missing().size() == ids.size() - running.size()),
                 Duration.ofSeconds(10));
-        // Who was linked to an earlier run of a node still has to hear from the present one.
+        // Members linked to an earlier incarnation of a node have yet to hear from the current one.
         time.run(Duration.ofMillis(20));
     }
 
@@ -149,7 +149,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** From now on a node's timers are late, until it goes on. */
+    /** Pauses a node: its timers are delayed until it resumes. */
     public void standStill(String id) {
         running.get(id).runtime().standStill();
     }
@@ -158,7 +158,7 @@ public final class TestCluster implements AutoCloseable {
         running.get(id).runtime().goOn();
     }
 
-    /** Ends a node in good order. */
+    /** Stops a node cleanly. */
     public void stop(String id) {
         running.remove(id).node().close();
     }
@@ -169,7 +169,7 @@ public final class TestCluster implements AutoCloseable {
         link();
     }
 
-    /** The node's wall clock from its next start on. */
+    /** Sets the node's wall clock, from its next start. */
     public void setClock(String id, Duration offset) {
         wallOffsetMillis.put(id, offset.toMillis());
     }
@@ -209,7 +209,7 @@ public final class TestCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** What a node holds for others. */
+    /** Returns the figures of a node's hints. */
     public HintQuota.Figures hints(String id) {
         return running.get(id).core().hints();
     }
@@ -222,12 +222,12 @@ public final class TestCluster implements AutoCloseable {
         engines.put(id, engine);
     }
 
-    /** A store of text whose siblings stay apart. */
+    /** Returns a store of text that does not merge siblings. */
     public Store<String> text(String id) {
         return node(id).store("notes", TEXT, Reconciler.siblings());
     }
 
-    /** What a node holds of a key of the store {@link #text}, without asking anyone else. */
+    /** Returns a node's local record of a key in the store {@link #text}. */
     public VersionSet held(String id, String key) {
         return held(id, "notes", key);
     }
@@ -242,7 +242,7 @@ public final class TestCluster implements AutoCloseable {
         return set;
     }
 
-    /** The live values of a key on one node, sorted. */
+    /** Returns the live values of a key on one node, sorted. */
     public List<String> values(String id, String key) {
         return held(id, key).versions().stream()
                 .map(version -> version.isTombstone() ? "(deleted)" : TEXT.decode(version.value()))
@@ -250,18 +250,18 @@ public final class TestCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Lets every node learn what the others know of a key. */
+    /** Brings every replica of a key up to date. */
     public void repair(String key) {
         text(ids.get(0)).get(key, io.dynamo.api.Option.askAll());
         time.run(SECOND);
     }
 
-    /** A key that a node is a replica of. */
+    /** Returns a key that the node owns. */
     public String keyOn(String id, int replicas) {
         return findKey("k", key -> preferenceList(key).subList(0, replicas).contains(id));
     }
 
-    /** A key that a node is no replica of. */
+    /** Returns a key that the node does not own. */
     public String keyNotOn(String id, int replicas) {
         return keyNotOn(id, replicas, "k");
     }

@@ -27,31 +27,31 @@ public final class TestEngine implements StorageEngine {
 
     private record Held(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {}
 
-    /** How durable each write was to be. */
+    /** The durability requested for each write. */
     public final List<Durability> askedFor = new ArrayList<>();
 
     public volatile int reads;
     public volatile boolean isInMemory;
     public volatile boolean failsReads;
     public volatile boolean failsWrites;
-    /** Writes reach the disk, but that is not what is said of them. */
+    /** Writes reach the disk, but are reported as failed. */
     public volatile boolean deniesWrites;
 
     public volatile boolean holdsWrites;
-    /** What is held can be read all the same, as it is in the memory of an engine that has not synced it yet. */
+    /** Held writes are readable, as in an engine that has not synced them yet. */
     public volatile boolean showsHeldWrites;
 
-    /** What it found at open to be missing. */
+    /** The loss that the engine reports at open. */
     public volatile String detectedRollback = "";
 
     /** How many writes were synced. */
     public volatile long durableSequence;
 
     public volatile int entriesRead;
-    /** Runs once inside the next read, while the lane that reads is busy. */
+    /** Runs once inside the next read, while the reading lane is busy. */
     private @Nullable Runnable duringNextRead;
 
-    /** The same bytes on another disk. */
+    /** Returns a copy of this disk. */
     public TestEngine copy() {
         TestEngine copy = new TestEngine();
         WriteBatch all = new WriteBatch();
@@ -71,7 +71,7 @@ public final class TestEngine implements StorageEngine {
         return entries;
     }
 
-    /** Loses all records, as a broken file would; the rest stays. */
+    /** Loses all records, as a broken file would; other key spaces stay. */
     public void forgetRecords() {
         WriteBatch all = new WriteBatch();
         for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.MERKLE)) {
@@ -86,7 +86,7 @@ public final class TestEngine implements StorageEngine {
         kept.write(ForgottenPlacement.in(identity), Durability.SYNC, failure -> {});
     }
 
-    /** Goes back to the records of another disk. */
+    /** Rolls back to the records of another disk. */
     public void restoreRecords(TestEngine from) {
         forgetRecords();
         WriteBatch all = new WriteBatch();
@@ -100,7 +100,7 @@ public final class TestEngine implements StorageEngine {
         duringNextRead = task;
     }
 
-    /** Lets the writes finish that were held. */
+    /** Completes the held writes. */
     public void releaseWrites() {
         holdsWrites = false;
         for (Held write = held.poll(); write != null; write = held.poll()) {
@@ -108,7 +108,7 @@ public final class TestEngine implements StorageEngine {
         }
     }
 
-    /** Lets the writes fail that were held. */
+    /** Fails the held writes. */
     public void failHeldWrites() {
         holdsWrites = false;
         for (Held write = held.poll(); write != null; write = held.poll()) {
@@ -206,7 +206,7 @@ public final class TestEngine implements StorageEngine {
         kept.checkpoint(directory);
     }
 
-    /** The disk stays. */
+    /** The data outlives the engine. */
     @Override
     public void close() {}
 }

@@ -23,7 +23,7 @@ public final class TestNetwork {
 
     private static final long DELAY_NANOS = 100_000;
 
-    /** A message on its way. */
+    /** A message in flight. */
     public record Sent(String from, String to, Envelope envelope) {
         public Message message() {
             return envelope.message();
@@ -65,7 +65,7 @@ public final class TestNetwork {
         lost = which;
     }
 
-    /** From now on these messages are not taken. */
+    /** From now on the transport refuses these messages. */
     public void refuse(Predicate<Sent> which) {
         refused = which;
     }
@@ -75,13 +75,13 @@ public final class TestNetwork {
         held = which;
     }
 
-    /** Delivers at once, each time it is run, what is held now. */
+    /** Returns a task that delivers copies of the currently held messages each time it runs. */
     public Runnable copies() {
         List<Runnable> copies = List.copyOf(deliveries);
         return () -> copies.forEach(Runnable::run);
     }
 
-    /** Delivers at once, inside this call, what was held, and holds nothing more. */
+    /** Delivers the held messages inside this call, and stops holding. */
     public void deliverHeld(int times) {
         held = message -> false;
         for (int i = 0; i < times; i++) {
@@ -105,12 +105,12 @@ public final class TestNetwork {
         return sent.stream().filter(message -> message.is(type)).toList();
     }
 
-    /** Forgets what was sent so far. */
+    /** Clears the log of sent messages. */
     public void forget() {
         sent.clear();
     }
 
-    /** Dots that named two different writes: there must never be one. */
+    /** Returns the dots that identified two different writes; there must be none. */
     List<String> reusedDots() {
         return reusedDots;
     }
@@ -143,7 +143,7 @@ public final class TestNetwork {
         };
     }
 
-    /** Delivers once more what was sent, to the node that listens there now. */
+    /** Delivers a sent message again, to the node that now listens at its address. */
     public void repeat(Sent message) {
         byte[] bytes = new MessageFrame(message.envelope()).bytes();
         for (Endpoint target : List.copyOf(listening.values())) {

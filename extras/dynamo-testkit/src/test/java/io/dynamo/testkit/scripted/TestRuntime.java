@@ -20,11 +20,11 @@ public final class TestRuntime implements NodeRuntime {
     private final long seed;
     private final long wallOffsetMillis;
     private boolean isDead;
-    /** The process stands still, but for what arrives when it goes on: its timers are late. */
+    /** The process is paused: its timers are delayed until it resumes. */
     private boolean isStill;
 
     private final List<Runnable> late = new ArrayList<>();
-    /** Whether threads that wait are interrupted at once, also when what they wait for has just come. */
+    /** Whether waiting threads are interrupted at once, even if their result has just arrived. */
     boolean interruptsWaits;
 
     public TestRuntime(TestTime time, long seed, long wallOffsetMillis) {
@@ -33,7 +33,7 @@ public final class TestRuntime implements NodeRuntime {
         this.wallOffsetMillis = wallOffsetMillis;
     }
 
-    /** The process is gone: nothing it had planned happens. */
+    /** Kills the process: its scheduled tasks never run. */
     void die() {
         isDead = true;
     }

@@ -37,14 +37,14 @@ public final class TestTime {
         nowNanos = until;
     }
 
-    /** Lets time pass until something is true; an error if it does not become true. */
+    /** Lets time pass until a condition holds; fails if it never does. */
     public void runUntil(BooleanSupplier done, Duration limit) {
         if (!isDoneWithin(limit, done)) {
             throw new AssertionError("not true within " + limit);
         }
     }
 
-    /** Lets time pass until something is true, or the time is over. */
+    /** Lets time pass until a condition holds or the time is up. */
     boolean isDoneWithin(Duration limit, BooleanSupplier done) {
         long until = nowNanos + limit.toNanos();
         while (!done.getAsBoolean()) {

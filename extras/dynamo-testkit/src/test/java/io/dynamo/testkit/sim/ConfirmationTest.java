@@ -26,7 +26,7 @@ class ConfirmationTest extends GrowingCluster {
     private static final int RECEIVER = 2;
 
     @Test
-    void sender_deletesOnlyPartitions_whoseCountAndRootItWasTold() {
+    void sender_deletesOnlyConfirmedPartitions() {
         open(1, 1);
         write("k");
         Map<Integer, PartitionSummary> given = onDisk("a");
@@ -67,7 +67,7 @@ class ConfirmationTest extends GrowingCluster {
 
     /** The keys are written again, so that the disk is right and only the trees in memory are wrong. */
     @Test
-    void treesThatWereBuiltWithoutDigests_areBuiltAgain_andTheChangeEnds() {
+    void treesBuiltWithoutDigests_areRebuilt_andTheChangeEnds() {
         joinBesideWrongTrees();
         for (int key = 0; key < KEYS; key++) {
             Context seen = cluster.await(notes("a").get("k" + key), LIMIT).context();
@@ -79,7 +79,7 @@ class ConfirmationTest extends GrowingCluster {
 
     /** The sender sees nothing wrong then: its roots change, and the receiver counts more than it does. */
     @Test
-    void wrongTreesOfTheSender_areBuiltAgain_whileClientsWrite() {
+    void wrongTreesOfTheSender_areRebuilt_whileClientsWrite() {
         joinBesideWrongTrees();
         for (int key = 0; key < KEYS; key++) {
             overwriteForEver("k" + key, Duration.ofMillis(200));
@@ -104,10 +104,10 @@ class ConfirmationTest extends GrowingCluster {
         cluster.run(Duration.ofSeconds(20));
     }
 
-    /** Frames take so long that writes to each partition are on their way at any moment. */
+    /** Frames are so slow that each partition always has writes in flight. */
     @Test
     @Tag("deep")
-    void partitions_thatNeverRest_areConfirmedToo() {
+    void partitions_underConstantWrites_areConfirmed() {
         SimulationProfile.Network slow =
                 new SimulationProfile.Network(0, 0, Duration.ofMillis(20), Duration.ofMillis(60), 0, false, 0, 0);
         open(profile(3, 3).with(slow));

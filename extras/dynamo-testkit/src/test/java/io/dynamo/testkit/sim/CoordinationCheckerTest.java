@@ -22,7 +22,7 @@ class CoordinationCheckerTest {
     private final CoordinationChecker coordinationChecker = new CoordinationChecker(node -> true);
 
     @Test
-    void secondNode_notTold_isFound() {
+    void secondNode_withoutTheRetryFlag_isFound() {
         ask("a", Attempt.FIRST);
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
         ask("b", Attempt.FIRST);
@@ -32,7 +32,7 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void secondNode_notToldAndFirstToMint_isFound() {
+    void secondNode_withoutTheRetryFlagAndFirstToMint_isFound() {
         ask("a", Attempt.FIRST);
         ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();
@@ -40,14 +40,14 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void nodeThatWasAsked_afterAClientsOwnNodeMinted_isFoundIfNotTold() {
+    void secondNode_afterTheClientsNodeMinted_needsTheRetryFlag() {
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
         ask("b", Attempt.RETRY);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).startsWith("b executed write");
     }
 
     @Test
-    void secondNode_told_mayMint() {
+    void secondNode_withTheRetryFlag_mayMint() {
         ask("a", Attempt.FIRST);
         ask("b", Attempt.RETRY_ELSEWHERE);
         coordinationChecker.looked("b", "k");
@@ -56,7 +56,7 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void firstNode_refusedAndToldWhenAskedAgain_mayMint() {
+    void firstNode_askedAgainWithTheRetryFlag_mayMint() {
         ask("a", Attempt.FIRST);
         ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k")).isEmpty();
@@ -65,7 +65,7 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void sameNode_askedTwice_isNoOtherNode() {
+    void sameNode_askedTwice_isNotASecondNode() {
         ask("a", Attempt.FIRST);
         ask("a", Attempt.RETRY);
         assertThat(coordinationChecker.executed("a", WRITE, "k")).isEmpty();
@@ -73,7 +73,7 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void secondNode_toldAndNotLooking_isFound() {
+    void secondNode_thatSkipsTheLookup_isFound() {
         ask("a", Attempt.FIRST);
         ask("b", Attempt.RETRY_ELSEWHERE);
         coordinationChecker.looked("b", "another");
@@ -84,20 +84,20 @@ class CoordinationCheckerTest {
     }
 
     @Test
-    void secondNode_toldAndAloneInTheWorld_mayMint() {
+    void secondNode_isolated_mayMintWithoutALookup() {
         CoordinationChecker alone = new CoordinationChecker(node -> false);
         alone.repeated("b", WRITE, "k");
         assertThat(alone.executed("b", WRITE, "k")).isEmpty();
     }
 
     @Test
-    void nodeThatItsClientAsksAgain_mustLook() {
+    void retryByAClient_needsALookup() {
         coordinationChecker.repeated("b", WRITE, "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k")).contains("without reading first");
     }
 
     @Test
-    void firstNode_refused_wasNotAsked() {
+    void firstNode_thatRefused_doesNotCountAsAsked() {
         ask("a", Attempt.FIRST);
         coordinationChecker.answered("a", "asker", 7, refusal());
         ask("b", Attempt.FIRST);

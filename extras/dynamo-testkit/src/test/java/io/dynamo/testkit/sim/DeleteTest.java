@@ -34,7 +34,7 @@ class DeleteTest {
     private static final String KEY = "cart";
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "transcripts");
 
-    /** Old enough, looked at, proven, waited for. */
+    /** Long enough for a tombstone to age, be scanned, be voted on and be purged. */
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(40);
 
     private final Transcript story = Transcript.purging(4);
@@ -70,7 +70,7 @@ class DeleteTest {
     }
 
     @Test
-    void deletedRecord_isRemovedByProof() throws IOException {
+    void tombstone_isPurged() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(second, KEY, seen);
         story.tell("The tombstone is old enough after a few seconds. " + first
@@ -83,7 +83,7 @@ class DeleteTest {
     }
 
     @Test
-    void crashedOwner_holdsItUp_andBringsNothingBack() throws IOException {
+    void crashedOwner_blocksPurge_andResurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.tell(third + " crashes with the book on its disk, and the book is deleted.");
         story.cluster.crash(third);
@@ -103,7 +103,7 @@ class DeleteTest {
     }
 
     @Test
-    void ownerAwayForLongerThanAnyGracePeriod_bringsNothingBack() throws IOException {
+    void ownerDownLongerThanAnyGracePeriod_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.tell(third + " is cut off, and the book is deleted.");
         story.cluster.isolate(third);
@@ -123,7 +123,7 @@ class DeleteTest {
     }
 
     @Test
-    void tombstoneOfAFallback_doesNotKillWhatWasWrittenAnew() throws IOException {
+    void tombstoneOfAFallback_doesNotDeleteANewerWrite() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.tell(third + " is down when the book is deleted: " + fallback + " stores a hint.");
         story.cluster.crash(third);
@@ -152,7 +152,7 @@ class DeleteTest {
     }
 
     @Test
-    void whatAFallbackKeeps_howeverLong_holdsItUp() throws IOException {
+    void pendingHint_ofAnyAge_blocksPurge() throws IOException {
         story.tell(third + " is down when the book is put: " + fallback + " stores a hint, and crashes, too.");
         story.cluster.crash(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
@@ -177,7 +177,7 @@ class DeleteTest {
     }
 
     @Test
-    void ownerThatMissedTheOrder_andIsCompared_handsNothingBack() throws IOException {
+    void ownerThatMissedThePurge_resurrectsNothingByAntiEntropy() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(first, KEY, seen, Option.w(3));
         story.tell("The request to purge does not reach " + third + ".");
@@ -194,7 +194,7 @@ class DeleteTest {
     }
 
     @Test
-    void copyOfADirectory_thatIsPutBackAfterThePurge_bringsNothingBack() throws IOException {
+    void directoryRestoredAfterThePurge_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.tell(
                 "The data directory of " + third + " is copied. Then the book is deleted, and the tombstone purged.");
@@ -224,7 +224,7 @@ class DeleteTest {
         isAsWritten("purge-and-an-old-copy");
     }
 
-    /** All nodes are stopped, and those that are members from now on are started. */
+    /** Stops all nodes, and starts the new members. */
     private void restartWith(List<String> members) {
         story.silently(() -> {
             // A clean stop loses nothing.
@@ -246,7 +246,7 @@ class DeleteTest {
     }
 
     @Test
-    void partitionThatMovesAwayAndBack_bringsNothingBack() throws IOException {
+    void partitionThatMovesAwayAndBack_resurrectsNothing() throws IOException {
         List<String> three = List.of(fallback, first, second);
         story.tell("At first " + third + " is not a member: the three others are the replicas of cart.");
         restartWith(three);
@@ -275,7 +275,7 @@ class DeleteTest {
     }
 
     @Test
-    void memberThatLeft_andJoinsAgainOnItsOldDisk_bringsNothingBack() throws IOException {
+    void memberRejoiningOnItsOldDisk_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.tell(third + " leaves with the book on its disk; " + fallback + " replaces it as a replica.");
         restartWith(List.of(fallback, first, second));

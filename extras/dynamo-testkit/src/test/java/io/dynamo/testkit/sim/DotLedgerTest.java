@@ -26,14 +26,14 @@ class DotLedgerTest {
     }
 
     @Test
-    void writeMintedTwiceByOneRun_isFound() {
+    void writeMintedTwiceByOneIncarnation_isFound() {
         ledger.enter("d", "things/k", minted(1));
         ledger.enter("d", "things/k", minted(2));
         assertThat(ledger.violations).singleElement().asString().startsWith("I3");
     }
 
     @Test
-    void fallbackThatHandedOffTheFirstVersion_mayRepeatTheWrite_andNoOtherNode() {
+    void secondMint_isAllowedOnlyForAFallbackAfterHandoff() {
         ledger.enter("d", "things/k", minted(1));
         ledger.handedOff("d", "things/k", minted(1));
         ledger.enter("d", "things/k", minted(2));

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members die for good while members change: nothing is lost that another one has. */
+/** Members die for good during a change: no data is lost that another member has. */
 class DyingMemberTest extends GrowingCluster {
 
     @Test
@@ -46,7 +46,7 @@ class DyingMemberTest extends GrowingCluster {
         });
     }
 
-    /** The leaving one is a fallback of the dead one, and gets hints for it as long as clients write. */
+    /** The leaving member is a fallback of the dead one, and gets hints for it as long as clients write. */
     @Test
     void memberLeaves_whileADeadOneIsRemoved() {
         start(5, 3);
@@ -67,7 +67,7 @@ class DyingMemberTest extends GrowingCluster {
     }
 
     @Test
-    void nodeThatDiesBeforeAMajorityLetsItIn_isNotAddedLater() {
+    void nodeThatDiesBeforeAdmission_isNotAddedLater() {
         open(4, 3);
         List.of("c", "d").forEach(cluster::crash);
         String dying = cluster.join();
@@ -79,7 +79,7 @@ class DyingMemberTest extends GrowingCluster {
         assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c", "d");
     }
 
-    /** A next owner copies a partition and dies. Meanwhile the change is taken back, and begins again after more writes. */
+    /** A next owner copies a partition and dies. Meanwhile the change is aborted, and restarted after more writes. */
     @Test
     void node_thatMissedAnAbort_copiesAgain() {
         open(4, 1);
@@ -115,9 +115,9 @@ class DyingMemberTest extends GrowingCluster {
         });
     }
 
-    /** It needs no seeds, so the others must find it. */
+    /** The first member has no seeds, so the others must find it. */
     @Test
-    void firstMember_thatHasMoved_andLosesItsDisk_returnsToItsCluster() {
+    void firstMember_afterMoveAndDiskLoss_rejoinsItsCluster() {
         open(1, 1);
         cluster.join();
         cluster.join();
@@ -133,9 +133,9 @@ class DyingMemberTest extends GrowingCluster {
         assertThat(cluster.core("a").membership().state().present()).containsExactly("a", "b", "c");
     }
 
-    /** It serves alone until the others reach it, and then owns fewer partitions. */
+    /** The first member serves alone until the others reach it, and then owns fewer partitions. */
     @Test
-    void firstMember_thatLosesItsDisk_keepsTheWritesThatItAcceptsAlone() {
+    void firstMember_afterDiskLoss_keepsWritesAcceptedAlone() {
         open(1, 1);
         for (int joined = 0; joined < 4; joined++) {
             cluster.join();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tells hinted handoff (Dynamo §4.6) by the events of the nodes alone, and compares it with a golden text.
- * {@code -Dgolden.write=true} rewrites it; review the difference.
+ * Compares the events of a hinted handoff (Dynamo §4.6) with a golden text. {@code -Dgolden.write=true} rewrites it;
+ * review the difference.
  */
 class EventStoryTest {
 
@@ -36,7 +36,7 @@ class EventStoryTest {
     private final SortedSet<String> views = new TreeSet<>();
 
     @Test
-    void hintedHandoff_isToldByEvents() throws IOException {
+    void hintedHandoff_emitsTheGoldenEvents() throws IOException {
         String coordinator = story.owners(KEY).get(0);
         String victim = story.owners(KEY).get(2);
         story.cluster.ids().forEach(this::listen);
@@ -50,7 +50,7 @@ class EventStoryTest {
         story.put(coordinator, KEY, "book+pen", seen, Option.w(3));
         tell(victim + " restarts");
         story.cluster.restart(victim);
-        // The node tells what it does from its start, long before it is ready.
+        // The node emits events from its start, long before it is ready.
         assertThat(story.cluster.runUntil(() -> story.cluster.node(victim) != null, Duration.ofSeconds(1)))
                 .isTrue();
         listen(victim);

@@ -32,7 +32,7 @@ class ExpiryCheckerTest {
         return cluster.machine("a").clock.wallMillis(cluster.scheduler().nowNanos());
     }
 
-    /** Write #NUMBER has the dot after it as its timestamp says. */
+    /** Records write NUMBER, with the next number as its timestamp. */
     private void written(int number, long expiresAtMillis) {
         written(number, number + 1, expiresAtMillis);
     }
@@ -45,7 +45,7 @@ class ExpiryCheckerTest {
     }
 
     @Test
-    void valueReadAfterItsEnd_isFound() {
+    void valueReadAfterItsExpiry_isFound() {
         written(0, wallMillis() + LIFE);
         judge.judge(KEY, List.of(0), seen, judge.begins("a"), false);
         assertThat(violations).isEmpty();
@@ -55,7 +55,7 @@ class ExpiryCheckerTest {
     }
 
     @Test
-    void onlyWhatHasExpiredByTheReadersClock_explainsThatItIsNotFound() {
+    void missingValue_isExcusedOnlyIfExpiredByTheReadersClock() {
         written(0, wallMillis() + LIFE);
         ExpiryChecker.Began read = judge.begins("a");
         assertThat(judge.expired(KEY, seen, read)).isEmpty();
@@ -80,14 +80,14 @@ class ExpiryCheckerTest {
         written(1, HybridClock.at(60_000_000), wallMillis() + LIFE);
         judge.judge(KEY, List.of(0), seen, judge.begins("a"), true);
         assertThat(violations).hasSize(1);
-        // The next write replaces what is further ahead.
+        // The next write replaces a version from further in the future.
         written(2, HybridClock.at(60_001_000), wallMillis() + LIFE);
         judge.judge(KEY, List.of(0), seen.with(new Dot(ACTOR, 3)), judge.begins("a"), true);
         assertThat(violations).as("by #1 alone, again").hasSize(2);
     }
 
     @Test
-    void instantThatIsNoMintersClock_isFound() {
+    void expiryMatchingNoCoordinatorsClock_isFound() {
         judge.begins(KEY, 0, LIFE);
         written(0, wallMillis() + LIFE);
         judge.judgeInstants();

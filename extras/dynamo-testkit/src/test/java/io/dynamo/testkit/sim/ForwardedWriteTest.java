@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A write that was forwarded takes effect once, however late its copies arrive: the coordinator stands still, or the link to
- * it does, while another one executes the write, and its value is replaced or deleted (traps T31).
+ * A forwarded write takes effect once, however late its copies arrive (traps T31). The coordinator or its link is
+ * paused, while another coordinator executes the write and its value is replaced or deleted.
  */
 class ForwardedWriteTest {
 
@@ -39,13 +39,13 @@ class ForwardedWriteTest {
         "latest, 1, 9000",
     })
     @Tag("deep")
-    void coordinatorThatStoodStill_doesNotBringAReplacedValueBack(String store, int w, int millis) {
+    void pausedCoordinator_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(store, w, (cluster, client, owner) -> cluster.pause(owner, Duration.ofMillis(millis)));
     }
 
     @ParameterizedTest
     @CsvSource({"things, 1, 500", "things, 2, 1500", "latest, 1, 500", "latest, 2, 1500"})
-    void frameThatArrivesLate_doesNotBringAReplacedValueBack(String store, int w, int millis) {
+    void lateFrame_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(
                 store, w, (cluster, client, owner) -> cluster.clog(client, owner, Duration.ofMillis(millis)));
     }
@@ -53,7 +53,7 @@ class ForwardedWriteTest {
     @ParameterizedTest
     @CsvSource({"things, 1", "things, 2", "latest, 1", "latest, 2"})
     @Tag("deep")
-    void coordinatorThatIsCutOffWithItsVersion_doesNotBringAReplacedValueBack(String store, int w) {
+    void isolatedCoordinator_resurrectsNoReplacedValue(String store, int w) {
         assertTakesEffectOnce(store, w, (cluster, client, owner) -> {
             for (String other : cluster.ids()) {
                 if (!other.equals(owner)) {
@@ -95,7 +95,7 @@ class ForwardedWriteTest {
                 .async();
     }
 
-    /** Harms the link or the node that a write is forwarded to. */
+    /** Injects a fault into the link or the node that a write is forwarded to. */
     private interface Fault {
         void strike(SimulatedCluster cluster, String client, String owner);
     }
@@ -113,7 +113,7 @@ class ForwardedWriteTest {
         }
     }
 
-    /** Writes a value through a node that does not own the key, replaces it, and reads it when all nodes are well again. */
+    /** Writes a value through a non-owner, replaces it, and reads it after all faults have ended. */
     private static List<String> replaced(int seed, int place, boolean isDelete, String store, int w, Fault fault) {
         Shape shape = new Shape(5, 3, w, w, 4, true, 0);
         SimulatedCluster cluster =

@@ -133,7 +133,7 @@ abstract class GrowingCluster {
                 .async();
     }
 
-    /** Writes a value to as many keys, whose names begin with it. */
+    /** Writes a value to the given number of keys, whose names begin with that value. */
     void write(String value) {
         write("a", value);
     }

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members join, leave and are replaced under load: no value is lost or old, and nothing is refused. {@code
- * -Dgrowing.rounds=50} repeats each change so often, and prints how many operations that were.
+ * Members join, leave and are replaced under load: no value is lost or stale, and nothing is refused.
+ * {@code -Dgrowing.rounds=50} repeats each change 50 times, and prints the number of operations.
  */
 class GrowingTest extends GrowingCluster {
 
     @Test
-    void joinAndLeave() {
+    void joinAndLeave_underLoad_loseNothing() {
         start(4, 3);
         repeat("join and leave", () -> {
             String added = cluster.join();
@@ -86,7 +86,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    void replacement_goesOn_afterEachNodeInvolvedHasCrashed() {
+    void replacement_survivesACrashOfEachNodeInvolved() {
         start(5, 3);
         repeat("crashes during a replacement", () -> {
             List<String> before = lists();
@@ -107,7 +107,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    void replacementThatNeverStarts_isTakenBack_andClientsGoOn() {
+    void replacementThatNeverStarts_isAborted_andClientsContinue() {
         start(4, 3);
         repeat("replacement that never starts", () -> {
             List<String> before = lists();
@@ -122,7 +122,7 @@ class GrowingTest extends GrowingCluster {
 
     /** A copy of a data directory is started on another machine, while its node runs. */
     @Test
-    void copyOfANode_isToldWhyItIsRefused() {
+    void copyOfARunningNode_isRefusedWithTheReason() {
         start(4, 3);
         cluster.join();
         awaitSettled();
@@ -144,7 +144,7 @@ class GrowingTest extends GrowingCluster {
 
     @Test
     @Tag("deep")
-    void node_thatWasAwayForAYear_comesBackRight() {
+    void node_downForAYear_catchesUp() {
         open(4, 3);
         for (int key = 0; key < KEYS; key++) {
             cluster.await(notes("a").put("old" + key, "old", Context.none()), LIMIT);
@@ -207,7 +207,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    void join_alsoWhereFramesTakeLong() {
+    void join_onASlowNetwork_completes() {
         Duration delay = Duration.ofMillis(250);
         open(SimulationProfile.calm().with(new SimulationProfile.Network(0, 0, delay, delay, 0, false, 0, 0)));
         cluster.join();
@@ -256,7 +256,7 @@ class GrowingTest extends GrowingCluster {
     /** Then only a forgotten copy has the old values. Owners that get their partitions back would show it. */
     @Test
     @Tag("deep")
-    void deletedValues_stayDeleted_ifPurgedBeforeOrWhileOrAfterPartitionsMove() {
+    void deletedValues_stayDeleted_wheneverPartitionsMove() {
         SimulationProfile base = profile(4, 3);
         open(base.with(base.bounds().repairing(SECOND.multipliedBy(10)).purging(SECOND)));
         List.of("before", "while", "after", "kept").forEach(this::write);
@@ -288,7 +288,7 @@ class GrowingTest extends GrowingCluster {
                 .isTrue();
     }
 
-    /** Returns the records on all disks whose keys begin with a value, also tombstones. */
+    /** Returns the records on all disks whose keys begin with a value, including tombstones. */
     private List<String> stored(String value) {
         return cluster.ids().stream()
                 .flatMap(id -> cluster.machine(id).disk.scan(KeySpace.RECORDS, new byte[0], null).stream())
@@ -307,7 +307,7 @@ class GrowingTest extends GrowingCluster {
         });
     }
 
-    /** They are more than the writes that a disk accepts at once. */
+    /** There are more partitions than a disk accepts writes at once. */
     @Test
     void manyPartitionsOfOneLane_areLostTogether() {
         open(SimulationProfile.calm().with(new SimulationProfile.Shape(8, 8, 5, 5, 1, true, 0.1)));
@@ -335,7 +335,7 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    void formerOwner_tellsThatItHasDeletedAWatchedKey() {
+    void formerOwner_emitsTheDeletionOfAWatchedKey() {
         open(3, 3);
         write("k");
         Map<String, Boolean> isStored = new TreeMap<>();
@@ -359,7 +359,7 @@ class GrowingTest extends GrowingCluster {
 
     /** A new cluster each time: the load never ends, and changes take longer with more data. */
     @Test
-    void oneByOne_fromOneMember_andBack() {
+    void cluster_growsFromOneMember_andShrinksBack() {
         int most = ROUNDS > 1 ? 12 : 5;
         for (int round = 1; round <= ROUNDS; round++) {
             startAlone();
@@ -389,9 +389,9 @@ class GrowingTest extends GrowingCluster {
         });
     }
 
-    /** Nobody can tell it again. */
+    /** No member is left to inform the node again. */
     @Test
-    void removedNode_thatWasToldSo_staysRefusedAlone() {
+    void removedNode_onceInformed_staysRefusedWithoutPeers() {
         open(4, 3);
         cluster.crash("d");
         change("a", state -> state.remove("d"));

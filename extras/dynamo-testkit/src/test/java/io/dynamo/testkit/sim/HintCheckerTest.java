@@ -66,7 +66,7 @@ class HintCheckerTest {
     }
 
     @Test
-    void judge_readsTheBytesOnDisk() throws IOException {
+    void checker_readsTheBytesOnDisk() throws IOException {
         String hex = Files.readString(Path.of("../../dynamo-core/src/test/resources/golden/hint.hex"))
                 .strip();
 
@@ -77,7 +77,7 @@ class HintCheckerTest {
     }
 
     @Test
-    void hintLetGoBeforeItsTargetHasIt_isFound() {
+    void hintDeletedBeforeDelivery_isFound() {
         SimulatedCluster cluster = new SimulatedCluster(1, CALM);
         byte[] key = key("k").bytes();
         write(cluster, "d", new WriteBatch().put(KeySpace.HINTS, key, hint(set(1), List.of("a", "b"))));
@@ -96,7 +96,7 @@ class HintCheckerTest {
     }
 
     @Test
-    void hints_whileFramesAreLostAndDisksFailAndNodesCrash_reachTheirTargets() {
+    void hints_underNetworkDiskAndNodeFaults_reachTheirTargets() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed, ROUGH);
             InvariantChecker checker =

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A change meets an abort or a broken network: it ends the same for all members, and its caller is told the truth. */
+/** A change is aborted or the network splits: all members reach the same result, and the caller gets that result. */
 class InterruptedChangeTest extends GrowingCluster {
 
     private CompletionStage<Membership> ask(String node, ClusterChange change) {
@@ -70,7 +70,7 @@ class InterruptedChangeTest extends GrowingCluster {
     }
 
     @Test
-    void changesOnBothSidesOfACut_endInOnePlacement_withTheWritesOfBoth() {
+    void changesOnBothSidesOfASplit_endInOnePlacement_andKeepAllWrites() {
         for (int round = 0; round < ROUNDS; round++) {
             open(5, 3);
             write("before");
@@ -113,9 +113,9 @@ class InterruptedChangeTest extends GrowingCluster {
         assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
     }
 
-    /** The member is to leave only in favour of its successor. */
+    /** The member may leave only if its successor takes over. */
     @Test
-    void replace_whoseSuccessorHasJoined_butIsRemovedAtOnce_letsTheMemberStay() {
+    void replace_whoseSuccessorIsRemoved_keepsTheOldMember() {
         open(profile(3, 3).with(new SimulationProfile.Shape(3, 3, 1, 3, 4, true, 0.1)));
         CompletableFuture<Membership> end =
                 ask("a", MemberChange.replace("a", "d")).toCompletableFuture();

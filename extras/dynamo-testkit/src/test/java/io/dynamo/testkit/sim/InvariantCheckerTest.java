@@ -44,7 +44,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void oneWriteMintedTwiceByOneRun_isFound() {
+    void oneWriteMintedTwiceByOneIncarnation_isFound() {
         checker.found("a", KEY, holding(1, WRITE, TestValues.of(KEY, 0)));
         checker.found("a", KEY, holding(2, WRITE, TestValues.of(KEY, 0)));
         assertThat(checker.judge()).singleElement().asString().startsWith("I3 " + KEY + ": #0: one incarnation");
@@ -87,7 +87,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void writeRefusedForWantOfNodes_byANodeThatHasLinks_isFound() {
+    void writeRefusedForTooFewNodes_despiteLinks_isFound() {
         WriteEvent write = checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
         QuorumException refusal = new QuorumException("put k", Outcome.NOT_APPLIED, 2, 1, List.of(), WRITE);
         cluster.settle();
@@ -102,7 +102,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void memberThatIsNotUp_whenNothingIsWrong_isFound() {
+    void memberDownWithoutAFault_isFound() {
         cluster.settle();
         cluster.run(Duration.ofSeconds(1));
         checker.seesAllUp("a");
@@ -114,7 +114,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void writesOfWhichNothingIsLeft_areFound() {
+    void vanishedWrites_areFound() {
         checker.found("a", KEY, holding(1, WRITE, TestValues.of(KEY, 0)));
         checker.end(end(), VersionSet.of(context(1), List.of()));
         assertThat(checker.judge()).anyMatch(found -> found.startsWith("I12 " + KEY + ": the record covers writes"));
@@ -127,7 +127,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void refusedDelete_thatIsThere_isFound() {
+    void refusedDelete_thatIsStored_isFound() {
         WriteEvent delete = checker.history.begin(KEY, true, "client", 0, new TreeSet<>());
         delete.answered(WriteEvent.Outcome.NOT_APPLIED, 1, "a");
         checker.named(delete, WRITE);
@@ -137,7 +137,7 @@ class InvariantCheckerTest {
     }
 
     @Test
-    void deleteWithoutAName_mayBeAnyThatClientsKnowNoNameOf() {
+    void unknownTombstone_mayBeAnyDeleteWithoutAKnownId() {
         WriteEvent delete = checker.history.begin(KEY, true, "client", 0, new TreeSet<>());
         delete.answered(WriteEvent.Outcome.UNKNOWN, 1, "a");
         checker.found("a", KEY, holding(1, WRITE, null));

@@ -20,7 +20,7 @@ class MissingPrimariesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     @Test
-    void requestForPrimaries_exceptionCountsPrimaries_andNamesTheOption() {
+    void unmetPrimaryQuorum_exceptionCountsOwners_andNamesTheOption() {
         SimulatedCluster cluster =
                 new SimulatedCluster(1, SimulationProfile.calm().with(new Shape(5, 3, 2, 2, 4, true, 0)));
         cluster.settle();

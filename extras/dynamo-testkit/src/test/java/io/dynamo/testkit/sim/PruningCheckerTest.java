@@ -79,7 +79,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void entriesThatEveryOwnerKnows_mayGoEverywhere() {
+    void entriesKnownToEveryOwner_mayBePruned() {
         owners.forEach(id -> write(id, set(BOTH, NEW)));
         owners.forEach(this::forget);
         assertThat(found()).isEmpty();
@@ -87,7 +87,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void recordThatIsWrittenAgain_whileItsRemovalIsOnItsWayToTheDisk_isNew() {
+    void recordRewrittenDuringItsPurge_countsAsNew() {
         owners.forEach(id -> write(id, set(BOTH, OLD)));
         cluster.machine(owners.get(0)).disk.accept(new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()), 0);
         forget(owners.get(0));
@@ -96,7 +96,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void ownerThatDoesNotKnowThem_isFound() {
+    void pruningEntriesUnknownToAnOwner_isFound() {
         write(owners.get(0), set(BOTH, NEW));
         write(owners.get(1), set(BOTH, NEW));
         forget(owners.get(0));
@@ -104,7 +104,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void ownerWhereAVersionOfThemLives_isFound() {
+    void pruningEntriesOfALiveVersion_isFound() {
         write(owners.get(0), set(BOTH, NEW));
         write(owners.get(1), set(BOTH, NEW));
         write(owners.get(2), set(BOTH, OLD));
@@ -113,7 +113,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void versionOfThemThatIsKeptForOthers_isFound() {
+    void pruningEntriesOfAHintedVersion_isFound() {
         owners.forEach(id -> write(id, set(BOTH, NEW)));
         keep(set(CausalContext.EMPTY, OLD));
         forget(owners.get(0));
@@ -121,7 +121,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void versionOfThemThatComesBack_isFound() {
+    void resurrectedVersionOfAPrunedEntry_isFound() {
         owners.forEach(id -> write(id, set(BOTH, NEW)));
         owners.forEach(this::forget);
         write(owners.get(1), set(BOTH, OLD));
@@ -129,7 +129,7 @@ class PruningCheckerTest {
     }
 
     @Test
-    void writeThatMayBeRepeated_isFound() {
+    void pruningEntriesOfARetryableWrite_isFound() {
         long now = cluster.machine(owners.get(0))
                 .clock
                 .wallMillis(cluster.scheduler().nowNanos());

@@ -67,7 +67,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void newMember_getsEachRecordOnce_andNoneOneByOne() {
+    void newMember_getsEachRecordOnce_inRanges() {
         open(3, 3);
         fill(MANY, 10, 3);
         watch(message -> false);
@@ -79,7 +79,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void heirsOfALeavingMember_andOwnersOfARaisedN_copyRangesToo() {
+    void newOwners_afterALeaveOrALargerN_copyRangesToo() {
         open(5, 3);
         fill(1_000, 10, 3);
         int ofLeaving = recordsOn("e");
@@ -110,7 +110,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void receiverThatCrashes_doesNotCopyAgainWhatItHas() {
+    void receiverThatCrashes_resumesItsCopy() {
         open(3, 3);
         fill(MANY, 10, 3);
         watch(message -> false);
@@ -127,7 +127,7 @@ class RangeCopyTest extends GrowingCluster {
     }
 
     @Test
-    void rangesThatNeverArrive_areMadeUpFor_recordByRecord() {
+    void lostRanges_areRepairedRecordByRecord() {
         open(3, 3);
         fill(300, 10, 3);
         watch(message -> message instanceof RangeResponse);
@@ -151,7 +151,7 @@ class RangeCopyTest extends GrowingCluster {
         // Nothing is repaired before the copying has begun.
         watch(message -> message instanceof LeafRequest && ranges.isEmpty());
         cluster.run(SECOND);
-        // So that their Merkle trees show the loss.
+        // Restart, so that their Merkle trees show the loss.
         cluster.ids().forEach(cluster::crash);
         cluster.ids().forEach(cluster::restart);
         awaitAllReady();

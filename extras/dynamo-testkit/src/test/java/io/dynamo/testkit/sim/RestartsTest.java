@@ -27,17 +27,17 @@ class RestartsTest {
     private static final int RESTARTS = 1_000;
     private static final int N = 3;
 
-    /** How many entries of runs that are over a record may have before they are forgotten, as nodes have it by default. */
+    /** The default number of ended incarnations that a record may have before they are pruned. */
     private static final int FORGETTING = 8;
 
-    /** The present run and the one before of each owner, and what has to wait until it is enough. */
+    /** Two incarnations of each owner, plus the ended ones below the threshold for pruning. */
     private static final int ENTRIES_MAX = 2 * N + FORGETTING;
 
     private static final String KEY = "k";
     private static final String NAME = Plan.SIBLINGS + "/" + KEY;
     private static final Duration SOON = Duration.ofSeconds(5);
 
-    /** Long enough for a proof, as one that is under way when a member is restarted has to begin anew. */
+    /** Long enough for a pruning round, which starts over whenever a member restarts. */
     private static final Duration BETWEEN = Duration.ofSeconds(12);
 
     private static final SimulationProfile PROFILE = SimulationProfile.calm()
@@ -51,7 +51,7 @@ class RestartsTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1, PROFILE);
     private final InvariantChecker checker = new InvariantChecker(cluster, PROFILE);
 
-    /** Each run of each node in turn overwrites the same key once, and is killed. */
+    /** Each node in turn overwrites the same key once, and is killed and restarted. */
     @Test
     void aThousandRestarts_recordStaysBounded() {
         checker.history.promise(NAME, new History.Rules(N, 2, 2, false, List.copyOf(cluster.ids())));
@@ -69,7 +69,7 @@ class RestartsTest {
 
         assertThat(most).isGreaterThan(FORGETTING).isLessThanOrEqualTo(ENTRIES_MAX);
         assertThat(checker.pruned()).isGreaterThan(N * RESTARTS / (2 * FORGETTING));
-        // Everything that is judged after any simulation: all is there, alike on all disks, and what is deleted goes.
+        // The final checks of any simulation: nothing is lost, all disks agree, and tombstones are purged.
         Operation operation = new Operation(0, 0, Verb.PUT, Plan.SIBLINGS, KEY, 0);
         new ConvergencePhase(cluster, checker, new Plan(1, PROFILE, List.of(operation), 1, 0)).run();
         assertThat(checker.judge()).isEmpty();

@@ -76,7 +76,7 @@ class RollingRestartTest {
         return node != null && node.health().ready();
     }
 
-    /** Writes and reads a key through each node in turn, except one that is to be stopped. */
+    /** Writes and reads a key through each node in turn, except one that is about to stop. */
     private void load(SimulatedCluster cluster, List<String> stopped) {
         if (!isLoaded) {
             return;

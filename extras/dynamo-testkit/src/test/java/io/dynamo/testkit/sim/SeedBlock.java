@@ -26,7 +26,7 @@ final class SeedBlock {
     private final List<Long> broken = new ArrayList<>();
     private long events;
 
-    /** Hears of each seed when it is done. */
+    /** Receives the report of each finished seed. */
     interface Listener {
         void done(Simulation.Report report);
     }

@@ -15,7 +15,7 @@ class ShrinkerTest {
     private final List<Integer> sizes = new ArrayList<>();
 
     @Test
-    void runThatNeedsThreeSteps_isShrunkToThese() {
+    void runThatNeedsThreeSteps_isShrunkToThem() {
         Shrinker.Shrunk shrunk = shrink(5_000, steps -> steps.containsAll(List.of(7, 90, 191)));
         assertThat(numbers(shrunk.plan())).containsExactly(7, 90, 191);
         assertThat(shrunk.isMinimal()).isTrue();
@@ -25,7 +25,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void everyStepLeft_isNeeded() {
+    void everyRemainingStep_isNeeded() {
         Shrinker.Shrunk shrunk =
                 shrink(20_000, steps -> steps.stream().filter(n -> n % 3 == 0).count() >= 5);
         assertThat(shrunk.plan().steps()).hasSize(5);
@@ -33,7 +33,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void anotherViolation_isNotMistakenForThis() {
+    void differentViolation_isNotMistakenForTheOriginal() {
         Shrinker.Shrunk shrunk = Shrinker.shrink(plan, report(plan, "I1 k: lost"), 5_000, smaller -> {
             boolean isSame = numbers(smaller).contains(50);
             return report(smaller, isSame ? "I1 k: lost" : "I12 k: two values");
@@ -42,7 +42,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void runsUsedUp_givesWhatItHas_andSaysSo() {
+    void budgetExhausted_returnsTheBestSoFar_andSaysSo() {
         Shrinker.Shrunk shrunk = shrink(10, steps -> steps.containsAll(List.of(7, 90, 191)));
         assertThat(sizes).hasSize(10);
         assertThat(shrunk.isMinimal()).isFalse();
@@ -50,7 +50,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void otherLuck_isTriedBeforeAStepIsKept() {
+    void otherTimings_areTriedBeforeAStepIsKept() {
         Shrinker.Shrunk shrunk = Shrinker.shrink(plan, report(plan, "I1 k: lost"), 5_000, smaller -> {
             boolean isLucky = smaller.timingSeed() % 3 == 0;
             return report(smaller, isLucky && numbers(smaller).contains(3) ? "I1 k: lost" : "");

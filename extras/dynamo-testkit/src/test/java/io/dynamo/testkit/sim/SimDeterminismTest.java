@@ -114,7 +114,7 @@ class SimDeterminismTest {
         }
     }
 
-    /** What the other JVM runs. */
+    /** The main class of the other JVM. */
     static final class PrintHashes {
         private PrintHashes() {}
 

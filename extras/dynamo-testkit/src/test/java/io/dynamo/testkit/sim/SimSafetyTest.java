@@ -32,13 +32,13 @@ class SimSafetyTest {
     @ParameterizedTest
     @MethodSource("found")
     @Tag("deep")
-    void seedThatOnceFoundSomething_findsNothing(String profile, long seed, String what) {
+    void regressionSeed_findsNoViolation(String profile, long seed, String what) {
         assertThat(Simulation.run(seed, profile).violations())
                 .as("found once: %s", what)
                 .isEmpty();
     }
 
-    /** Kept for ever, beside the plain test of what each of them found. */
+    /** Regression seeds: each one also has a plain test of the bug that it found. */
     static List<Arguments> found() throws IOException {
         try (InputStream file = SimSafetyTest.class.getResourceAsStream("/simulation/found-seeds.txt")) {
             return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8)
@@ -54,7 +54,7 @@ class SimSafetyTest {
         return Simulation.profiles().subList(1, Simulation.profiles().size());
     }
 
-    /** Each tier goes on where the one before it has ended, up to its own last seed. */
+    /** Each tier continues after the last seed of the previous tier. */
     private static void keepsItsPromises(String profile, long fast, long deep, long nightly) {
         switch (System.getProperty("test.tier", "fast")) {
             case "deep" -> keepsItsPromises(profile, fast + 1, deep);

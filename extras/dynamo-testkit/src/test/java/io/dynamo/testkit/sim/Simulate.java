@@ -24,7 +24,7 @@ final class Simulate {
     private long events;
     private int broken;
 
-    /** Which seeds, under which profile. */
+    /** The seeds and the profile to run. */
     record Arguments(long first, long last, String profile) {}
 
     private Simulate(Arguments arguments, PrintStream out, PrintStream err) {
@@ -37,7 +37,7 @@ final class Simulate {
         System.exit(run(args, System.out, System.err));
     }
 
-    /** Returns the exit status: 0 if no promise was broken, 1 if one was, 2 for a wrong call. */
+    /** Returns the exit status: 0 without violations, 1 with violations, 2 for wrong arguments. */
     static int run(String[] args, PrintStream out, PrintStream err) {
         Arguments arguments;
         try {

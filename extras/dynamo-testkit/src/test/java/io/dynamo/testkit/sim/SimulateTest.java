@@ -15,7 +15,7 @@ class SimulateTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void seeds_thatKeepTheirPromises_closeWithOneLine_andStatus0() {
+    void passingSeeds_endWithOneLine_andStatus0() {
         assertThat(run("--seeds", "3..5", "--profile", "calm")).isZero();
         assertThat(text(out)).matches("seeds 3 violations 0 hash [0-9a-f]{64}\\R");
         assertThat(text(err)).startsWith("3 of 3 seeds, 0 broke a promise");
@@ -39,7 +39,7 @@ class SimulateTest {
     }
 
     @Test
-    void wrongCall_saysWhatIsAllowed_andEndsWithStatus2() {
+    void wrongArguments_printTheAllowedOnes_andEndWithStatus2() {
         assertThat(run("--seeds", "5..1")).isEqualTo(2);
         assertThat(text(err))
                 .contains("--seeds = 5..1; the first must not be above the last")

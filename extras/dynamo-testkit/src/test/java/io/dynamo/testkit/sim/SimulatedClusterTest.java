@@ -36,7 +36,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void pausedNode_doesNotBlameOthersForWhatItDidNotHear() {
+    void pausedNode_doesNotSuspectOthersAfterwards() {
         cluster.cut("a", "b");
         var unused = store("a").get("k", Option.askAll());
         cluster.run(Duration.ofMillis(700));
@@ -54,7 +54,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void bothSidesOfACut_write_andBothWritesSurvive() {
+    void writesOnBothSidesOfASplit_bothSurvive() {
         cluster.await(store("a").put("k", "before", Context.none()), SOON);
         ReadResult<String> seen = cluster.await(store("c").get("k"), SOON);
         cluster.isolate("c");
@@ -65,13 +65,13 @@ class SimulatedClusterTest {
         cluster.mendLinks();
         cluster.run(SOON);
         cluster.await(store("b").get("k", Option.askAll()), SOON);
-        // Read repair is on its way when the read is answered.
+        // Read repair is still in flight when the read returns.
         cluster.run(Duration.ofSeconds(1));
         assertThat(cluster.await(store("b").get("k"), SOON).siblings()).containsExactlyInAnyOrder("left", "right");
     }
 
     @Test
-    void crashedNode_findsWhatWasAcknowledged_whenItIsStartedAgain() {
+    void crashedNode_keepsAcknowledgedWrites() {
         cluster.await(store("a").put("k", "v", Context.none()), SOON);
         cluster.ids().forEach(cluster::crash);
         assertThat(cluster.node("a")).isNull();
@@ -81,7 +81,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void wipedNode_hasAgainWhatTheOthersHave() {
+    void wipedNode_recoversItsData() {
         cluster.await(store("a").put("k", "v", Context.none(), Option.w(3)), SOON);
         cluster.wipe("b");
         cluster.restart("b");
@@ -94,7 +94,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void pausedNode_answersNothing_untilItGoesOn() {
+    void pausedNode_answersNothing_untilResumed() {
         cluster.pause("b", Duration.ofSeconds(20));
         cluster.pause("c", Duration.ofSeconds(20));
         assertThatThrownBy(() -> cluster.await(store("a").get("k"), SOON)).isInstanceOf(QuorumException.class);
@@ -145,7 +145,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void stoppedNode_answersWhatIsUnderWay_andFindsItsCarts() {
+    void stoppedNode_finishesPendingRequests_andKeepsItsData() {
         CompletableFuture<?> write = store("a").put("k", "v", Context.none()).toCompletableFuture();
         cluster.stop("a");
         cluster.await(write, SOON);
@@ -157,7 +157,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void cutLink_isMendedAlone() {
+    void cutLink_canBeMendedSeparately() {
         cluster.isolate("b");
         cluster.cut("a", "c");
         cluster.mend("a", "b");
@@ -177,7 +177,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void fullDisk_takesNoWrites_untilThereIsRoom() {
+    void fullDisk_refusesWrites_untilSpaceIsFreed() {
         cluster.fillDisk("a", true);
         assertThatThrownBy(() -> cluster.await(store("a").put("k", "v", Context.none(), Option.w(3)), SOON))
                 .isInstanceOf(DynamoException.class);
@@ -196,7 +196,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void after_letsAServiceTakeItsTurn() {
+    void after_runsItsTaskAfterTheDelay() {
         boolean[] isCalled = {false};
         cluster.after(Duration.ofSeconds(2), () -> isCalled[0] = true);
         cluster.run(Duration.ofSeconds(1));
@@ -206,7 +206,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void profileWithAFigureOutOfRange_isRefused_byName() {
+    void profileWithAValueOutOfRange_isRefusedByName() {
         assertThatThrownBy(() -> new SimulationProfile.Shape(3, 4, 2, 2, 1, true, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("shape.n = 4; allowed: 1 to 3");
@@ -218,7 +218,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void profileOfTheCallers_takesOneCourse_whateverTheOrderOfItsFaults() {
+    void customProfile_givesTheSameRun_inAnyOrderOfFaults() {
         SimulationProfile calm = SimulationProfile.calm();
         SimulationProfile.Faults ordered = new SimulationProfile.Faults(
                 EnumSet.of(FaultKind.CRASH, FaultKind.CLOG, FaultKind.PAUSE),
@@ -233,7 +233,7 @@ class SimulatedClusterTest {
     }
 
     @Test
-    void unknownNode_isRefused_withTheKnownOnes() {
+    void unknownNode_errorListsTheKnownOnes() {
         assertThatThrownBy(() -> cluster.crash("z")).hasMessage("no node 'z'; known nodes: [a, b, c]");
     }
 

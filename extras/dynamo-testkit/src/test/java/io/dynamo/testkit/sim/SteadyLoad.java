@@ -25,7 +25,7 @@ final class SteadyLoad {
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** What a read found that it should not have found, or did not find. */
+    /** The reads that returned a wrong value, or none. */
     final List<String> wrong = new ArrayList<>();
 
     final List<String> failed = new ArrayList<>();
@@ -48,7 +48,7 @@ final class SteadyLoad {
         if (isRunning) {
             cluster.after(PAUSE, this::turn);
             turns++;
-            // Some turns change or delete a key that was written long enough ago to be at rest; each key once.
+            // Some turns change or delete a key that was written long enough ago to have settled; each key only once.
             if (turns % 4 == 0 && turns > 400) {
                 write("k" + changedAt(turns), List.of("v" + turns));
             } else if (turns % 4 == 2 && turns > 802) {
@@ -93,7 +93,7 @@ final class SteadyLoad {
         values.put(key, value);
         return store(through).get(key).thenAccept(after -> {
             operations++;
-            // A read may miss what a fallback holds for an owner: docs/reliability.md, "What can be lost, and when".
+            // A read may miss a write that is still a hint: docs/reliability.md, "What can be lost, and when".
             boolean isMissed = !written.hinted().isEmpty() && after.siblings().equals(before.siblings());
             if (isMissed) {
                 missed++;
@@ -109,7 +109,7 @@ final class SteadyLoad {
         }
     }
 
-    /** Ends, and reads every key through every node. */
+    /** Stops the load, and reads every key through every node. */
     void end() {
         isRunning = false;
         cluster.run(LIMIT);
@@ -124,7 +124,7 @@ final class SteadyLoad {
         return cluster.await(stage, LIMIT);
     }
 
-    /** Applications use the nodes that reach most owners, and stay away from one that is about to leave or stop. */
+    /** Applications use the nodes that reach most owners, and avoid one that is about to leave or stop. */
     private List<String> nodes() {
         Map<Long, List<String>> byMissing = cluster.members().latest().members().stream()
                 .filter(member -> member.standing() == Standing.JOINED && !member.isExpected())

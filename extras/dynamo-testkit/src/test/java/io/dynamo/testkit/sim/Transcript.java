@@ -55,14 +55,14 @@ final class Transcript {
     private final StringBuilder text = new StringBuilder();
     private BiPredicate<String, Message> lost = (route, message) -> false;
     private final Map<String, Envelope> heard = new TreeMap<>();
-    // What becomes of the frame that was heard last.
+    // The fate of the last frame.
     private boolean isLost;
 
     Transcript(int nodes) {
         this(nodes, SimulationProfile.calm().bounds());
     }
 
-    /** Deleted records are removed in this one, and nobody compares what it holds but who is told to. */
+    /** Starts a cluster that purges tombstones, and runs anti-entropy only on request. */
     static Transcript purging(int nodes) {
         return new Transcript(
                 nodes,
@@ -90,7 +90,7 @@ final class Transcript {
         cluster.network().lose((from, to, frame) -> isLost);
     }
 
-    /** A line of the teller. */
+    /** Adds a line of narration. */
     Transcript tell(String line) {
         text.append("# ").append(line).append('\n');
         return this;
@@ -111,7 +111,7 @@ final class Transcript {
         return write(id, () -> store(id).delete(key, seen, options));
     }
 
-    /** One member is made to tell another what it would not tell by itself. */
+    /** Makes a member send a message that it would not send by itself. */
     void forge(String from, String to, Message message) {
         Envelope last = Objects.requireNonNull(heard.get(to));
         Envelope forged = new Envelope(from, last.session(), last.placement(), last.heard(), 1, 1_000_000, message);
@@ -162,7 +162,7 @@ final class Transcript {
         quiet();
     }
 
-    /** A node says how a member stands. */
+    /** Records the state of a member as a node sees it. */
     void view(String id, String member) {
         for (MemberStatus one : Objects.requireNonNull(cluster.node(id)).view().members()) {
             if (one.id().equals(member)) {
@@ -171,7 +171,7 @@ final class Transcript {
         }
     }
 
-    /** A node says what it has lost. */
+    /** Records which partitions a node still has to recover. */
     void lacks(String id) {
         Optional<RecoveryProgress> lacks =
                 Objects.requireNonNull(cluster.node(id)).view().recovery();
@@ -183,19 +183,19 @@ final class Transcript {
                                 + String.join(", ", lacks.get().waitingFor()));
     }
 
-    /** What is not worth telling. */
+    /** Runs an action without recording it. */
     void silently(Runnable what) {
         int end = text.length();
         what.run();
         text.setLength(end);
     }
 
-    /** What was on its way arrives, before the story goes on. */
+    /** Frames in flight arrive before the story continues. */
     void quiet() {
         cluster.run(Duration.ofMillis(300));
     }
 
-    /** The whole story. How often something is sent again is nobody's business: it is told once. */
+    /** Returns the transcript. A block of resent messages appears once. */
     String text() {
         List<String> lines = text.toString().lines().toList();
         StringBuilder folded = new StringBuilder();
@@ -216,7 +216,7 @@ final class Transcript {
         return folded.toString();
     }
 
-    /** How many lines from here on come at least three times; 0 if none do. */
+    /** Returns the length of the block that starts here and repeats at least three times, or 0. */
     private static int repeatedAt(List<String> lines, int start) {
         for (int size = 1; start + 3 * size <= lines.size() && lines.get(start).startsWith("  "); size++) {
             if (isRepeated(lines, start, start + size, size) && isRepeated(lines, start, start + 2 * size, size)) {
@@ -255,7 +255,7 @@ final class Transcript {
         }
         isLost = lost.test(route, message) || cluster.network().isCut(from, to);
         String what = describe(message, envelope.request());
-        // Comparisons begin again and again; one that is lost is not worth telling.
+        // Exchanges start again and again; a lost one is not worth recording.
         if (what != null && !(isLost && message instanceof CompareTreesRequest)) {
             say("  " + route + ": " + what + (isLost ? " (lost)" : ""));
         }

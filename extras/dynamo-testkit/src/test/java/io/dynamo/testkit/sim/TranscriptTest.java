@@ -162,7 +162,7 @@ class TranscriptTest {
         isAsWritten("missed-write-is-sent");
     }
 
-    /** What others have missed is in a node's memory only. */
+    /** Missed writes are kept in memory only. */
     private void forgets(String id) {
         story.cluster.crash(id);
         story.cluster.restart(id);

@@ -22,7 +22,7 @@ class VirtualClockTest {
     }
 
     @Test
-    void delayOfADriftingClock_endsByThatClock() {
+    void delayOnADriftingClock_followsThatClock() {
         VirtualClock fast = new VirtualClock(0, 10_000);
         long later = 5 * SECOND + fast.virtualDelay(SECOND);
         assertThat(fast.nanos(later) - fast.nanos(5 * SECOND)).isBetween(SECOND - SECOND / 1_000, SECOND);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callbacks may wait, and other operations go on meanwhile. */
+/** Callbacks may block without stopping other operations. */
 class CallbackTest {
 
     private static Store<String> store(LocalCluster cluster) {
@@ -79,7 +79,7 @@ class CallbackTest {
 
     @Test
     @Tag("deep")
-    void moreWaitingCallbacksThanThreads_areToldWhatToDo_andNoneIsStuck() {
+    void moreWaitingCallbacksThanThreads_failWithAdvice_andNoneHangs() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = store(cluster);
             List<CompletableFuture<String>> all = new ArrayList<>();
@@ -101,7 +101,7 @@ class CallbackTest {
     }
 
     @Test
-    void slowUpdateFunctions_stopNoOtherOperation() {
+    void slowUpdateFunctions_blockNoOtherOperation() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = store(cluster);
             CountDownLatch end = new CountDownLatch(1);

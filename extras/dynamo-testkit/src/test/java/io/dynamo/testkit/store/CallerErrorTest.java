@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An error on a caller's thread harms that caller alone; a node whose state may be broken says so. */
+/** An error on a caller's thread harms only that caller; a node whose state may be broken reports it. */
 class CallerErrorTest {
 
     private static final int STACK_BYTES = 512 << 10;
     private static final int KEYS = 50;
 
-    /** What an application calls. */
+    /** The objects that an application calls. */
     private record Target(DynamoNode node, Store<String> store, EventSubscription events) {}
 
     private static final Map<String, BiConsumer<Target, String>> OPERATIONS = Map.of(
@@ -61,7 +61,7 @@ class CallerErrorTest {
                 "change members"
             })
     @Tag("deep")
-    void callerWithoutStack_harmsNoOtherCaller(String operation) throws InterruptedException {
+    void callerOutOfStack_harmsNoOtherCaller(String operation) throws InterruptedException {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.lastWriteWins());
             for (int i = 0; i < KEYS; i++) {
@@ -107,7 +107,7 @@ class CallerErrorTest {
     }
 
     @Test
-    void fullHeap_insideTheNode_stopsItAndSaysSo_andNoCallerWaitsForever() {
+    void fullHeap_stopsTheNodeWithAReason_andNoCallerHangs() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Store<String> store = cluster.text("a");
             store.put("k", "one", Context.none());

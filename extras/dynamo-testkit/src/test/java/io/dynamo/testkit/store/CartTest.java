@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /** Shopping carts in stores never lose an add (Dynamo §4.4). {@code -Dcart.adds=} sets the number of adds. */
 class CartTest {
 
-    // Nothing here is about time: a busy machine may take as long as it likes.
+    // Generous: these tests are not about time, and the machine may be busy.
     private static final DynamoConfig PATIENT =
             DynamoConfig.empty().with("request.timeout", "60s").with("write-id.retention", "60s");
     private static final Reconciler<UnionCart> UNION = UnionCart::merge;

@@ -48,7 +48,7 @@ class ContextTest {
     }
 
     @Test
-    void delete_removesWhatWasSeen_andAConcurrentWriteSurvives() {
+    void delete_removesSeenVersions_andAConcurrentWriteSurvives() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult one = cluster.text("a").put("k", "one", Context.none());
             cluster.text("b").put("k", "two", one.context());
@@ -103,7 +103,7 @@ class ContextTest {
     }
 
     @Test
-    void get_context_coversAllItReturned() {
+    void get_context_coversAllReturnedVersions() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             cluster.text("b").put("k", "two", Context.none(), Option.w(3));
@@ -146,7 +146,7 @@ class ContextTest {
     }
 
     @Test
-    void blindPut_makesASiblingOfWhateverIsThere() {
+    void blindPut_becomesASiblingOfExistingValues() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.text("a").put("k", "two", Context.none());
@@ -219,7 +219,7 @@ class ContextTest {
     }
 
     @Test
-    void token_doesNotTellTheSessionOfTheNode() {
+    void token_doesNotRevealTheSessionOfTheNode() {
         try (TestCluster cluster = TestCluster.of(3)) {
             String token = HexFormat.of()
                     .formatHex(cluster.text("a")

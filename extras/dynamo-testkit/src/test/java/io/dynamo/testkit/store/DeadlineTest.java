@@ -34,7 +34,7 @@ class DeadlineTest {
     }
 
     @Test
-    void timeout_ofOptionWinsOverProfile_profileOverStore_storeOverAll() {
+    void timeout_precedence_isOptionProfileStoreDefault() {
         try (TestCluster cluster = TestCluster.of(
                 3, "request.timeout", "800ms", "stores.notes.timeout", "400ms", "profiles.quick.timeout", "100ms")) {
             cluster.network.lose(
@@ -56,7 +56,7 @@ class DeadlineTest {
     }
 
     @Test
-    void requestToAReplica_saysWhatIsLeft() {
+    void replicaRequest_carriesTheRemainingTime() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> !message.from().equals("a"));
             Option limit = Option.timeout(Duration.ofMillis(400));
@@ -105,7 +105,7 @@ class DeadlineTest {
             assertThat(cluster.network.sent(CoordinatePutRequest.class))
                     .allSatisfy(
                             sent -> assertThat(sent.envelope().timeoutMicros()).isBetween(1L, 300_000L));
-            // Its own default would have been a second.
+            // The coordinator's own default would have been a second.
             assertThat(answered).isNotEmpty().allMatch(after -> after.compareTo(Duration.ofMillis(310)) < 0);
         }
     }

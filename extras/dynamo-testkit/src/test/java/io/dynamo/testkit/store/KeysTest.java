@@ -55,7 +55,7 @@ class KeysTest {
     }
 
     @Test
-    void keys_moreThanAPage_replicasKnowDifferentOnes_eachOnce() {
+    void keys_severalPagesOnDivergentReplicas_eachOnce() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "3")) {
             List<String> expected = new ArrayList<>();
             for (int i = 0; i < 1_200; i++) {
@@ -73,7 +73,7 @@ class KeysTest {
     }
 
     @Test
-    void keys_judgedByWhatIsNotYetDurable_areAnsweredWhenItIs() {
+    void keys_withUncommittedChanges_waitForTheCommit() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Store<String> store = cluster.text("a");
             Context seen = store.put("k", "v", Context.none()).context();
@@ -96,7 +96,7 @@ class KeysTest {
     }
 
     @Test
-    void keys_whatTheyAreJudgedByFails_failToo() {
+    void keys_whenThatCommitFails_failToo() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Store<String> store = cluster.text("a");
             Context seen = store.put("k", "v", Context.none()).context();
@@ -114,7 +114,7 @@ class KeysTest {
     }
 
     @Test
-    void keys_partOutOfReach_isAnErrorNeverAPartialList() {
+    void keys_unreachablePartition_isAnErrorNotAPartialList() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1", "cluster.partitions", "16")) {
             for (int i = 0; i < 30; i++) {
                 cluster.text("a").put("key" + i, "v", Context.none());

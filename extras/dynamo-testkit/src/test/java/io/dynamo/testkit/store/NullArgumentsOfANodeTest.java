@@ -60,7 +60,7 @@ class NullArgumentsOfANodeTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // that is the case
+    @SuppressWarnings("NullAway") // null is the case under test
     void putOfNull_deletesNothing() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = cluster.nodes().get(0).store("notes", Codec.utf8(), Reconciler.lastWriteWins());

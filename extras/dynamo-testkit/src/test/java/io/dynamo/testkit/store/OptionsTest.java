@@ -56,7 +56,7 @@ class OptionsTest {
     }
 
     @Test
-    void profile_unknown_namesThoseThatAre() {
+    void profile_unknown_errorListsTheKnownOnes() {
         try (TestCluster cluster = TestCluster.of(3, "profiles.careful.r", "3")) {
             assertThatThrownBy(() -> cluster.text("a").get("k", Option.profile("carefull")))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -79,7 +79,7 @@ class OptionsTest {
     }
 
     @Test
-    void whomAReadAsks_isAnOptionOfStoreAndRequest_bothWays() {
+    void fanOut_canBeSetPerStoreAndPerRequest() {
         try (TestCluster cluster =
                 TestCluster.of(3, "stores.notes.fan-out", "all", "profiles.cheap.fan-out", "quorum")) {
             assertThat(askedBy(cluster)).isEqualTo(2);
@@ -90,7 +90,7 @@ class OptionsTest {
     }
 
     @Test
-    void durable_makesEveryReplicaSync_whereTheStoreDoesNot() {
+    void durable_makesEveryReplicaSync_evenInABufferedStore() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.durability", "buffered")) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             assertThat(durabilities(cluster, Option.w(3))).containsOnly(Durability.BUFFERED);
@@ -117,7 +117,7 @@ class OptionsTest {
     }
 
     @Test
-    void receipt_saysWhoCoordinatedAndWhoAcknowledged() {
+    void receipt_namesTheCoordinatorAndAcknowledgingReplicas() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             WriteResult all = cluster.text("d").put(key, "one", Context.none(), Option.w(3));
@@ -133,7 +133,7 @@ class OptionsTest {
     }
 
     @Test
-    void primaries_areAllThereIs_soPrAndPwAreMetByAnyReplicas() {
+    void prAndPw_withoutFallbacks_areMetByAnyReplicas() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.touches("c"));
             cluster.text("a").put("k", "one", Context.none(), Option.pw(2));
@@ -144,7 +144,7 @@ class OptionsTest {
         }
     }
 
-    /** What the replicas' disks were asked for by one put. */
+    /** Returns the durability that one put requested from each replica's disk. */
     private static Set<Durability> durabilities(TestCluster cluster, Option... options) {
         List<String> nodes = List.of("a", "b", "c");
         nodes.forEach(node -> cluster.engine(node).askedFor.clear());
@@ -158,7 +158,7 @@ class OptionsTest {
     }
 
     @Test
-    void trace_saysWhoWasAskedAndWhatTheySaid() {
+    void trace_listsEachReplicaAndItsAnswer() {
         try (TestCluster cluster = TestCluster.of(3)) {
             assertThat(cluster.text("a").get("k").trace()).isEqualTo(Trace.EMPTY);
             String trace = cluster.text("a").get("k", Option.trace()).trace().toString();

@@ -33,7 +33,7 @@ class ReconcilingTest {
     }
 
     @Test
-    void siblings_areMergedOnRead_andStayUntilSomeoneWrites() {
+    void siblings_areMergedOnRead_andStayUntilTheNextWrite() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, JOIN);
             twoSiblings(store);
@@ -64,7 +64,7 @@ class ReconcilingTest {
     }
 
     @Test
-    void reconcilerReturnsNull_isToldAndSiblingsStay() {
+    void reconcilerReturnsNull_isReportedAndSiblingsStay() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, (a, b) -> nothing());
             twoSiblings(store);
@@ -117,7 +117,7 @@ class ReconcilingTest {
     }
 
     @Test
-    void store_openedTwiceWithAnotherCodec_isAnISE() {
+    void store_openedTwiceWithAnotherCodec_isRefused() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Store<String> first = cluster.text("a");
 

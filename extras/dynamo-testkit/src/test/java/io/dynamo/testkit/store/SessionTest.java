@@ -24,7 +24,7 @@ class SessionTest {
     private static final Option R1 = Option.r(1);
     private static final Option W1 = Option.w(1);
 
-    /** Three owners of which only a has the write. */
+    /** Starts three owners, of which only a has the write. */
     private static Context writtenAtA(TestCluster cluster) {
         cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
         Context seen = cluster.text("a").put(KEY, "one", Context.none(), W1).context();
@@ -48,7 +48,7 @@ class SessionTest {
     }
 
     @Test
-    void sessionOfARead_isNeverReadOlder() {
+    void readInASession_neverGoesBackInTime() {
         try (TestCluster cluster = TestCluster.of(3)) {
             writtenAtA(cluster);
             Context seen = cluster.text("a").get(KEY, R1).context();
@@ -59,7 +59,7 @@ class SessionTest {
     }
 
     @Test
-    void quorumThatIsOlder_waitsForTheOneThatKnows() {
+    void staleQuorum_waitsForAnUpToDateReplica() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.network.slow(
@@ -72,7 +72,7 @@ class SessionTest {
     }
 
     @Test
-    void whoKnowsIsOutOfReach_failsRatherThanGoBack() {
+    void upToDateReplicaUnreachable_readFails() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("a");
@@ -89,7 +89,7 @@ class SessionTest {
         }
     }
 
-    /** All have answered, and it was not enough: they are asked again until the time is over. */
+    /** All replicas have answered without satisfying the session, so they are asked again until the timeout. */
     @Test
     void writeThatArrivesMeanwhile_isFound() {
         try (TestCluster cluster = TestCluster.of(3)) {
@@ -104,7 +104,7 @@ class SessionTest {
     }
 
     @Test
-    void quorumThatCannotBeReached_failsAtOnce() {
+    void unreachableQuorum_failsAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("b", "c");
@@ -119,7 +119,7 @@ class SessionTest {
     }
 
     @Test
-    void whoHasAnswered_countsOn_thoughItIsSilentWhenItIsAskedAgain() {
+    void earlierAnswer_stillCounts_afterItsReplicaFallsSilent() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             String owner = cluster.preferenceList(key).get(0);
@@ -129,7 +129,8 @@ class SessionTest {
             cluster.time.run(TestCluster.SECOND);
             cluster.network.heal();
             cluster.network.refuse(sent -> sent.touches(owner));
-            // The two others have answered once by then, and go silent; then who knows can be reached.
+            // By then the two others have answered once. They fall silent, and the up-to-date replica becomes
+            // reachable.
             cluster.time.after(
                     Duration.ofMillis(60).toNanos(), () -> cluster.network.lose(sent -> !sent.touches(owner)));
             cluster.time.after(Duration.ofMillis(400).toNanos(), () -> cluster.network.refuse(sent -> false));
@@ -141,7 +142,7 @@ class SessionTest {
     }
 
     @Test
-    void fallbackThatDoesNotKnowTheKey_isAskedOnce() {
+    void fallbackWithoutTheKey_isAskedOnce() {
         try (TestCluster cluster = TestCluster.of(5)) {
             String key = cluster.keyNotOn("e", 4);
             String owner = cluster.preferenceList(key).get(0);
@@ -185,7 +186,7 @@ class SessionTest {
     }
 
     @Test
-    void update_beginsFromWhatItsSessionHasSeen() {
+    void update_startsFromTheStateOfItsSession() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.network.heal();
@@ -213,7 +214,7 @@ class SessionTest {
     }
 
     @Test
-    void tokenOlderThanItsLifetime_waitsForNothing_andTheReadSaysSo() {
+    void expiredToken_isNotWaitedFor_andIsReported() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = writtenAtA(cluster);
             cluster.kill("a");
@@ -229,7 +230,7 @@ class SessionTest {
     }
 
     @Test
-    void oldTokenThatIsKeptAllTheSame_isNotCalledExpired() {
+    void oldButSatisfiedToken_isNotReportedAsExpired() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = cluster.text("a")
                     .put(KEY, "one", Context.none(), Option.w(3))
@@ -243,7 +244,7 @@ class SessionTest {
     }
 
     @Test
-    void noContext_asksForNothing() {
+    void emptyToken_requiresNothing() {
         try (TestCluster cluster = TestCluster.of(3)) {
             assertThat(cluster.text("a")
                             .get(KEY, Option.session(Context.none()))
@@ -257,7 +258,7 @@ class SessionTest {
     }
 
     @Test
-    void readThatIsKept_asksNobodyTwice() {
+    void satisfiedSession_needsNoExtraRequest() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen = cluster.text("a")
                     .put(KEY, "one", Context.none(), Option.w(3))

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A value that its codec cannot read does not lock its key: the exception carries what a write needs. */
+/** A value that its codec cannot read does not lock its key: the exception carries the context for a write. */
 class UnreadableValueTest {
 
     private static final String BAD = "written by a later version";
@@ -66,9 +66,9 @@ class UnreadableValueTest {
         }
     }
 
-    /** Kotlin, for one, throws checked exceptions that nobody declares; a missing class is an error. */
+    /** Kotlin, for one, throws undeclared checked exceptions; a missing class causes an Error. */
     @Test
-    void codecOrReconcilerThrowsWhatIsNoRuntimeException_exceptionCarriesContext() {
+    void codecOrReconcilerThrowsCheckedOrError_exceptionCarriesContext() {
         for (Throwable thrown : List.of(new IOException("undeclared"), new NoClassDefFoundError("a/Value"))) {
             for (boolean isCodec : new boolean[] {true, false}) {
                 Codec<String> codec = new Codec<>() {
@@ -102,7 +102,7 @@ class UnreadableValueTest {
         }
     }
 
-    @SuppressWarnings("unchecked") // the compiler takes any throwable for an unchecked one
+    @SuppressWarnings("unchecked") // the compiler treats any throwable as unchecked here
     private static <T, E extends Throwable> T fail(Throwable thrown) throws E {
         throw (E) thrown;
     }

@@ -40,7 +40,7 @@ class UpdateTest {
 
     /** More of them would time out, and the outcome of their writes would be unknown. */
     @Test
-    void plainLoop_ofMoreUpdatesThanANodeCompletes_isRefusedAtOnce_andNothingIsSent() {
+    void updateLoop_fasterThanTheNode_isRefusedBeforeSending() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> true);
             List<CompletableFuture<?>> all = new ArrayList<>();
@@ -94,7 +94,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_neverApplied_isNotAppliedAfterAFewTries() {
+    void update_neverApplied_givesUpAfterAFewAttempts() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("b", "c");
             cluster.noticeSilence();
@@ -156,7 +156,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_unknownWhileAnotherWrote_siblingsAreMergedWithoutTheFunction() {
+    void update_unknownDuringAConcurrentWrite_mergesWithoutRerunning() {
         try (TestCluster cluster = TestCluster.of(3)) {
             carts(cluster, "a").update("k", add("first"), Option.w(3));
             AtomicInteger calls = new AtomicInteger();
@@ -179,7 +179,7 @@ class UpdateTest {
     }
 
     @Test
-    void update_staysUnknown_saysSoAndRanTheFunctionOnce() {
+    void update_thatStaysUnknown_runsItsFunctionOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.is(PutReplicaResponse.class));
             AtomicInteger calls = new AtomicInteger();
@@ -199,13 +199,12 @@ class UpdateTest {
     }
 
     @Test
-    void update_unknownThenRefused_isUnknownAndItsStampIsNotUsedAgain() {
+    void update_unknownThenRefused_isUnknownAndItsStampIsNotReused() {
         for (boolean async : new boolean[] {false, true}) {
             try (TestCluster cluster = TestCluster.of(3)) {
                 carts(cluster, "a").update("k", add("first"), Option.w(3));
-                // The write goes out, its own disk fails, the acknowledgements are lost: UNKNOWN, then the repetition
-                // is
-                // refused because the storage takes no writes.
+                // The write is sent, the local disk fails and the acknowledgements are lost: UNKNOWN. The retry is then
+                // refused, because the storage accepts no writes.
                 cluster.network.lose(message -> message.is(PutReplicaResponse.class));
                 cluster.engine("a").failsWrites = true;
                 assertThatThrownBy(() -> update(cluster, async, "k", add("pen")))
@@ -217,7 +216,7 @@ class UpdateTest {
                 cluster.engine("a").failsWrites = false;
                 cluster.time.run(TestCluster.SECOND.multipliedBy(3));
 
-                // Local only, so that it does not see pen, and would name its own change like that one.
+                // A local read, so the update does not see pen and could reuse the stamp of that change.
                 carts(cluster, "a").update("k", add("book"), Option.r(1));
 
                 assertThat(carts(cluster, "b")
@@ -361,7 +360,7 @@ class UpdateTest {
     }
 
     @Test
-    void asyncUpdate_ofAnImpossibleKey_isRefusedAtOnceAndHoldsUpNothing() {
+    void asyncUpdate_ofAnInvalidKey_isRefusedAtOnceAndBlocksNothing() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = cluster.node("a").store("notes", Codec.utf8(), Reconciler.siblings());
             String tooLong = "k".repeat(2000);
@@ -378,8 +377,8 @@ class UpdateTest {
     }
 
     @Test
-    void interruptedUpdate_waitingForItsTurn_doesNotHoldUpTheKey() throws InterruptedException {
-        // Longer than a busy machine takes to look at the waiting thread.
+    void interruptedUpdate_whileQueued_doesNotBlockTheKey() throws InterruptedException {
+        // Longer than a busy machine needs to notice the waiting thread.
         try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("request.timeout", "10s"))) {
             Store<AddWinsCart> carts = cluster.node("a").store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
             CountDownLatch entered = new CountDownLatch(1);

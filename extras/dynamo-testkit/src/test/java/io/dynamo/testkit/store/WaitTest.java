@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** No blocking call waits for ever, even if the answer is lost. */
+/** No blocking call waits forever, even if the answer is lost. */
 class WaitTest {
 
     private static final Duration LIMIT = Duration.ofMillis(300);
 
-    /** A store of a node that has a write under way, which its disk does not finish, and no timer that would end it. */
+    /** Returns a store with a pending write that neither the disk nor a timer will finish. */
     private static Store<String> lost(TestCluster cluster) {
         Store<String> store = cluster.text("a");
         cluster.engine("a").holdsWrites = true;

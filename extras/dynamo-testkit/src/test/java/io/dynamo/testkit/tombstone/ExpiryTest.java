@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * A value with a time to live is found until it expires; then neither it nor the values it has replaced (traps T11).
+ * A value with a time to live is found until it expires. Afterwards neither it nor the values it replaced are found
+ * (traps T11).
  */
 class ExpiryTest {
 
@@ -24,7 +25,7 @@ class ExpiryTest {
     private static final Option BRIEF = Option.expiresAfter(TEN_SECONDS);
 
     @Test
-    void value_isFoundUntilItsTimeIsOver() {
+    void value_isFoundUntilItExpires() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "v", Context.none(), BRIEF);
             cluster.time.run(TEN_SECONDS.minusMillis(100));
@@ -51,7 +52,7 @@ class ExpiryTest {
     }
 
     @Test
-    void theInstant_isTheMinters_andTravelsAsItIs() {
+    void expiry_isSetByTheCoordinator_andReplicatedUnchanged() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("a", 3);
             String owner = cluster.preferenceList(key).get(2);
@@ -111,7 +112,7 @@ class ExpiryTest {
     }
 
     @Test
-    void laterWrite_hasALifetimeOfItsOwn() {
+    void laterWrite_hasItsOwnTtl() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen =
                     cluster.text("a").put("k", "v", Context.none(), BRIEF).context();
@@ -134,7 +135,7 @@ class ExpiryTest {
     }
 
     @Test
-    void store_mayGiveALifetime_andAWriteAnotherOne() {
+    void ttlOfAWrite_overridesTheTtlOfTheStore() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.expires-after", "10s")) {
             cluster.text("a").put("short", "v", Context.none());
             cluster.text("a").put("long", "v", Context.none(), Option.expiresAfter(Duration.ofSeconds(30)));
@@ -144,7 +145,7 @@ class ExpiryTest {
     }
 
     @Test
-    void readers_judgeByTheirOwnClock() {
+    void readers_useTheirOwnClock() {
         try (TestCluster cluster = TestCluster.unstarted(3)) {
             cluster.setClock("b", Duration.ofSeconds(20));
             List.of("a", "b", "c").forEach(id -> cluster.start(id));
@@ -158,7 +159,7 @@ class ExpiryTest {
     }
 
     @Test
-    void session_isKeptByAnExpiredValue() {
+    void session_isSatisfiedByAnExpiredValue() {
         try (TestCluster cluster = TestCluster.of(3)) {
             Context seen =
                     cluster.text("a").put("k", "v", Context.none(), BRIEF).context();
@@ -170,7 +171,7 @@ class ExpiryTest {
     }
 
     @Test
-    void lifetime_thatIsNone_isRefused() {
+    void invalidTtl_isRefused() {
         assertThatThrownBy(() -> Option.expiresAfter(Duration.ofNanos(1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("allowed: 1 ms to 3650 days");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** A tombstone is purged only when it is proven that no older version is left anywhere. */
 class PurgeTest {
 
-    /** The oldest a session and a message may get, and how far clocks may be off; then a proof and its wait. */
+    /** Covers the lifetimes of sessions and messages, the clock skew, and a purge round with its wait. */
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
 
     private static final List<String> ALL = List.of("a", "b", "c");
@@ -66,7 +66,7 @@ class PurgeTest {
     }
 
     @Test
-    void deletedRecord_isRemovedFromEveryOwner_andNotBeforeItIsOldEnough() {
+    void tombstone_isPurgedOnEveryOwner_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             putAndDelete(cluster, "k");
             cluster.time.run(Duration.ofSeconds(119));
@@ -84,7 +84,7 @@ class PurgeTest {
     }
 
     @Test
-    void memberThatJoinsDuringARound_endsIt() {
+    void memberJoiningMidRound_abortsTheRound() {
         try (TestCluster cluster = cluster(3)) {
             putAndDelete(cluster, "k");
             cluster.time.runUntil(
@@ -98,7 +98,7 @@ class PurgeTest {
         }
     }
 
-    /** How many records a node is going to look at one day. */
+    /** Returns how many records a node has scheduled for a later check. */
     private static int noted(TestCluster cluster, String node) {
         int noted = 0;
         try (StorageEngine.Scan scan = cluster.engine(node).scan(KeySpace.MERKLE, new byte[0], null)) {
@@ -111,7 +111,7 @@ class PurgeTest {
     }
 
     @Test
-    void recordOfALostPartition_isNotNotedAnyLonger() {
+    void recordOfALostPartition_isUnscheduled() {
         try (TestCluster cluster = cluster(3)) {
             cluster.text("a").put("k", "v", Context.none(), Option.w(3), Option.expiresAfter(Duration.ofHours(1)));
             assertThat(ALL).allMatch(node -> noted(cluster, node) == 1);
@@ -126,7 +126,7 @@ class PurgeTest {
     }
 
     @Test
-    void expiredRecord_isRemovedFromEveryOwner_andNotBeforeItIsOldEnough() {
+    void expiredRecord_isPurgedOnEveryOwner_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             Option hour = Option.expiresAfter(Duration.ofHours(1));
             cluster.text("a").put("k", "v", Context.none(), Option.w(3), hour);
@@ -141,9 +141,11 @@ class PurgeTest {
         }
     }
 
-    /** Where the last write wins, the value that lost to the delete is kept beside it, and goes with it. */
+    /**
+     * Where the last write wins, the value that lost to the delete is kept beside the tombstone, and purged with it.
+     */
     @Test
-    void deletedRecord_withAValueThatLost_isRemovedWhereTheLastWriteWins() {
+    void lastWriteWins_tombstoneIsPurgedWithTheLosingValue() {
         try (TestCluster cluster = TestCluster.of(
                 3,
                 "anti-entropy.interval",
@@ -185,7 +187,7 @@ class PurgeTest {
     }
 
     @Test
-    void valueThatIsWrittenAgainAndAgain_isNotedOnce() {
+    void valueWrittenRepeatedly_isScheduledOnce() {
         try (TestCluster cluster = cluster(3)) {
             Context seen = Context.none();
             for (int i = 0; i < 20; i++) {
@@ -202,7 +204,7 @@ class PurgeTest {
     }
 
     @Test
-    void valueThatReplacedADeletedOne_staysAndIsNotLookedAtAgain() {
+    void valueReplacingATombstone_staysAndIsUnscheduled() {
         try (TestCluster cluster = cluster(3)) {
             putAndDelete(cluster, "k");
             cluster.text("a").put("k", "w", cluster.text("a").get("k").context(), Option.w(3));
@@ -215,7 +217,7 @@ class PurgeTest {
     }
 
     @Test
-    void keyThatWasPurged_isWrittenAnewByAnotherActor() {
+    void purgedKey_isRewrittenWithANewActor() {
         try (TestCluster cluster = cluster(3)) {
             Context first =
                     cluster.text("a").put("k", "v", Context.none(), Option.w(3)).context();
@@ -232,7 +234,7 @@ class PurgeTest {
     }
 
     @Test
-    void memberThatIsDown_holdsItUpForAsLongAsItIs_andIsNamed() {
+    void downMember_blocksPurge_andIsNamed() {
         try (TestCluster cluster = cluster(3)) {
             String asker = firstOwner(cluster, "k");
             String down = cluster.preferenceList("k").get(2);
@@ -256,7 +258,7 @@ class PurgeTest {
     }
 
     @Test
-    void memberThatIsNoOwner_isAskedToo() {
+    void nonOwner_votesToo() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
             putAndDelete(cluster, key);
@@ -273,7 +275,7 @@ class PurgeTest {
     }
 
     @Test
-    void requestThatBeganBeforeTheVote_holdsItUpUntilItEnds() {
+    void requestOlderThanTheVote_blocksPurgeUntilItEnds() {
         try (TestCluster cluster = cluster(3)) {
             String asker = firstOwner(cluster, "k");
             String reader = cluster.preferenceList("k").get(1);
@@ -297,13 +299,13 @@ class PurgeTest {
     }
 
     @Test
-    void whatIsKeptForOthers_holdsItUp() {
+    void pendingHint_blocksPurge() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
             Context seen =
                     cluster.text("a").put(key, "v", Context.none(), Option.w(3)).context();
             cluster.text("a").delete(key, seen, Option.w(3));
-            // The same record, kept for b once more: and it is not handed over.
+            // The same record becomes a hint for b again, and is not handed off.
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.from().equals("d"));
             cluster.tell(
@@ -329,7 +331,7 @@ class PurgeTest {
     }
 
     @Test
-    void vote_isWrittenWithASync() {
+    void vote_isSynced() {
         try (TestCluster cluster = cluster(3)) {
             TestEngine voter = cluster.engine(cluster.preferenceList("k").get(1));
             putAndDelete(cluster, "k");
@@ -344,7 +346,7 @@ class PurgeTest {
     }
 
     @Test
-    void restartBetweenTheTwoQuestions_endsIt() {
+    void restartBetweenTheTwoPhases_abortsTheRound() {
         try (TestCluster cluster = cluster(3)) {
             String third = cluster.preferenceList("k").get(2);
             putAndDelete(cluster, "k");
@@ -365,7 +367,7 @@ class PurgeTest {
     }
 
     @Test
-    void ownerThatMissesTheOrder_isToldWhenItIsCompared_andBringsNothingBack() {
+    void ownerThatMissesTheOrder_purgesAtTheNextExchange() {
         try (TestCluster cluster = cluster(3)) {
             for (String asker : List.of("first", "missing")) {
                 String key = cluster.keyNotOn("none", 0, asker);
@@ -390,7 +392,7 @@ class PurgeTest {
     }
 
     @Test
-    void writeThatComesBeforeTheOrder_isKept() {
+    void writeBeforeTheOrder_isKept() {
         try (TestCluster cluster = cluster(3)) {
             String asker = firstOwner(cluster, "k");
             putAndDelete(cluster, "k");
@@ -413,7 +415,7 @@ class PurgeTest {
     }
 
     @Test
-    void purgingIsOff_keepsDeletedRecordsForEver_andAgreesToOthers() {
+    void purgingOff_keepsTombstones_butStillVotes() {
         try (TestCluster cluster =
                 TestCluster.of(3, "anti-entropy.interval", "1h", "tombstones.purge-interval", "off")) {
             putAndDelete(cluster, "k");
@@ -425,7 +427,7 @@ class PurgeTest {
         }
     }
 
-    /** Delivers an order to purge a record as it is now, that no round has led to. */
+    /** Delivers an order to purge the current record, without a preceding vote. */
     private static void order(TestCluster cluster, String from, String to, String key, long epoch) {
         byte[] name = key.getBytes(StandardCharsets.UTF_8);
         StoredKey placed = StoredKey.of("notes", name, 256);
@@ -444,7 +446,7 @@ class PurgeTest {
     }
 
     @Test
-    void orderToPurgeALivingRecord_isNotCarriedOut() {
+    void orderToPurgeALiveRecord_isIgnored() {
         try (TestCluster cluster = cluster(3)) {
             List<String> list = cluster.preferenceList("k");
             String owner = list.get(1);
@@ -461,7 +463,7 @@ class PurgeTest {
     }
 
     @Test
-    void orderWithoutAVote_isNotCarriedOut() {
+    void orderWithoutAVote_isIgnored() {
         try (TestCluster cluster = cluster(3)) {
             List<String> list = cluster.preferenceList("k");
             putAndDelete(cluster, "k");

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Version-vector entries of ended incarnations are pruned only when it is proven that no version needs them. */
 class VectorPruningTest {
 
-    /**
-     * For as long a run has to be over, here: the life of a session, and how far clocks may be off. Then a proof and
-     * its wait.
-     */
+    /** Covers the lifetime of a session, the clock skew, and a pruning round with its wait. */
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(2);
 
     private static final List<String> ALL = List.of("a", "b", "c");
@@ -47,7 +44,7 @@ class VectorPruningTest {
         return TestCluster.of(nodes, all);
     }
 
-    /** A node overwrites a key in each of some runs, the last of which goes on. */
+    /** Overwrites a key once in each of several incarnations of a node; the last one keeps running. */
     private static void runs(TestCluster cluster, String node, String key, int count) {
         for (int run = 1; run <= count; run++) {
             overwrite(cluster, node, key, node + run);
@@ -82,7 +79,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void entriesOfEndedIncarnations_arePrunedByEveryOwner_andNotBeforeTheyAreOldEnough() {
+    void entriesOfEndedIncarnations_arePrunedOnEveryOwner_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "b", "k", 5);
             cluster.time.run(Duration.ofSeconds(50));
@@ -109,7 +106,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void presentRun_countsOnFromItsEntry_andTheNextOneMintsAsSomebodyNew() {
+    void currentIncarnation_keepsItsCounter_andTheNextDrawsANewActor() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "a", "k", 5);
             List<Actor> before = cluster.held("a", "k").context().actors();
@@ -168,7 +165,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void memberThatIsDown_holdsItUp_andIsNamed() {
+    void downMember_blocksPruning_andIsNamed() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
             runs(cluster, firstOwner(cluster, key), key, 5);
@@ -187,7 +184,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void whatIsKeptForOthers_holdsItUp() {
+    void pendingHint_blocksPruning() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
             String first = firstOwner(cluster, key);
@@ -217,7 +214,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void ownerThatHoldsSomethingElse_holdsItUp() {
+    void divergentOwner_blocksPruning() {
         try (TestCluster cluster = cluster(3)) {
             String first = firstOwner(cluster, "k");
             String behind = cluster.preferenceList("k").get(2);
@@ -244,9 +241,9 @@ class VectorPruningTest {
         }
     }
 
-    /** Such a record is on its way to some disk, and differs from owner to owner, whenever anybody looks. */
+    /** Such a record always has a commit pending somewhere, and differs between owners. */
     @Test
-    void recordThatIsWrittenAllTheTime_isShortenedAllTheSame() {
+    void recordUnderConstantWrites_isStillPruned() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "a", "k", 5);
             for (int second = 0; second < 120; second++) {
@@ -262,7 +259,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void ownerThatMissesTheOrder_isToldWhenItIsCompared_andBringsNothingBack() {
+    void ownerThatMissesTheOrder_prunesAtTheNextExchange() {
         for (int asker : new int[] {0, 2}) {
             try (TestCluster cluster = cluster(3)) {
                 List<String> list = cluster.preferenceList("k");
@@ -274,7 +271,7 @@ class VectorPruningTest {
                 cluster.time.run(TestCluster.SECOND);
                 cluster.network.heal();
                 assertThat(entries(cluster, missing, "k")).isEqualTo(5);
-                // It shows what it has, and it is not taken.
+                // The owner sends its unpruned record, and the others do not take the entries back.
                 cluster.text(missing)
                         .put(
                                 "k",
@@ -330,7 +327,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void tokenOfBefore_bringsNothingBack_andAfterARestartIsForgottenOnceMore() {
+    void oldToken_restoresEntriesOnlyAfterARestart_andTheyArePrunedAgain() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "a", "k", 5);
             Context token = cluster.text("a").get("k").context();
@@ -358,11 +355,9 @@ class VectorPruningTest {
         }
     }
 
-    /**
-     * What a session has seen of runs that ended longer ago than it may live is not there any more, and not waited for.
-     */
+    /** A session does not wait for pruned entries, whose incarnations ended more than a session lifetime ago. */
     @Test
-    void sessionOfBefore_isServed_andStillNotReadOlder() {
+    void sessionFromBeforePruning_isServed_andNeverGoesBack() {
         try (TestCluster cluster = cluster(3)) {
             runs(cluster, "a", "k", 5);
             cluster.time.run(Duration.ofSeconds(40));
@@ -383,7 +378,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void forgettingIsOff_keepsEntriesForEver_andAgreesToOthers() {
+    void pruningOff_keepsEntries_butStillVotes() {
         try (TestCluster cluster = cluster(3, "version-vector.prune-threshold", "off")) {
             runs(cluster, "a", "k", 5);
             cluster.time.run(LONG_ENOUGH);
@@ -399,7 +394,7 @@ class VectorPruningTest {
     }
 
     @Test
-    void restartBetweenTheTwoQuestions_endsIt_andItBeginsAnew() {
+    void restartBetweenTheTwoPhases_restartsTheRound() {
         try (TestCluster cluster = cluster(3)) {
             String first = firstOwner(cluster, "k");
             String third = cluster.preferenceList("k").get(2);

@@ -44,7 +44,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void coordinatorRestarted200Times_contextStaysBoundedOnEveryReplica_andNoWriteMakesAFalseSibling() {
+    void coordinatorRestarted200Times_contextStaysBounded_withoutFalseSiblings() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 200; run++) {
                 overwrite(cluster, "a", "v" + run);
@@ -72,7 +72,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void coordinatorsThatTakeTurns_knowOfEachOthersRuns() {
+    void alternatingCoordinators_truncateEachOthersEntries() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 60; run++) {
                 String coordinator = NODES.get(run % 3);
@@ -86,9 +86,9 @@ class ClockTruncationTest {
         }
     }
 
-    /** A client that never reads hands in what was long forgotten, again and again. */
+    /** A client that never reads keeps sending entries that were dropped long ago. */
     @Test
-    void contextsThatHoldForgottenEntries_doNotMakeTheRecordGrow() {
+    void contextsWithDroppedEntries_doNotGrowTheRecord() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             Context seen = Context.none();
             for (int run = 0; run < 40; run++) {
@@ -103,7 +103,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void failedCommits_endRunsToo_andTheirEntriesGo() {
+    void failedCommits_endIncarnations_whoseEntriesAreDropped() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 20; run++) {
                 overwrite(cluster, "a", "v" + run);
@@ -121,7 +121,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void clockSetBack_laterRunStillCountsAsLater() {
+    void clockSetBack_laterIncarnationStillSortsLater() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 20; run++) {
                 overwrite(cluster, "a", "v" + run);
@@ -134,7 +134,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void runThatNobodyVouchesFor_isNotForgotten() {
+    void incarnationNotKnownToHaveEnded_keepsItsEntry() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 15; run++) {
                 cluster.text("c").put("k", "v" + run, Context.none(), Option.w(3));
@@ -191,7 +191,10 @@ class ClockTruncationTest {
         return cluster.node("a").store("notes", TestCluster.TEXT, reconciler);
     }
 
-    /** The first write reaches all; the next twelve, each of another run of its coordinator, do not reach c. */
+    /**
+     * The first write reaches all replicas. The next twelve, each from a new incarnation of the coordinator, do not
+     * reach c.
+     */
     private static void leaveStale(TestCluster cluster, Reconciler<String> reconciler) {
         WriteResult result = open(cluster, reconciler).put("k", "old", Context.none(), Option.w(3));
         cluster.network.lose(
@@ -205,9 +208,9 @@ class ClockTruncationTest {
         assertThat(cluster.values("c", "k")).containsExactly("old");
     }
 
-    /** The write that forgets the old value's entry still tells of it: the record travels whole. */
+    /** The truncating write still carries the old value's entry, because the record is sent whole. */
     @Test
-    void replicaThatMissedTheOverwriting_andGetsTheWriteThatForgets_keepsNoFalseSibling() {
+    void staleReplica_receivingTheTruncatingWrite_keepsNoFalseSibling() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             WriteResult result = cluster.text("a").put("k", "old", Context.none(), Option.w(3));
             cluster.network.lose(message ->
@@ -233,13 +236,13 @@ class ClockTruncationTest {
 
     /** Traps T8: false conflicts must not be endless. */
     @Test
-    void valueThatCameBack_isGoneForGoodAfterAWriteThatHasSeenIt() {
+    void resurrectedValue_isGoneForGoodOnceOverwritten() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             leaveStale(cluster, Reconciler.siblings());
             ReadResult<String> both = cluster.text("a").get("k", Option.askAll());
             assertThat(both.siblings()).hasSize(2);
 
-            // The repair of that read is still under way with the old value, and its entry is the oldest again.
+            // That read's repair is still in flight with the old value, whose entry is the oldest again.
             cluster.text("a").put("k", "merged", both.context(), Option.w(3));
 
             for (int run = 0; run < 5; run++) {
@@ -255,7 +258,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void writeThatForgets_saysSoInItsTraceAndIsCounted() {
+    void truncatingWrite_isTracedAndCounted() {
         try (TestCluster cluster = TestCluster.of(3, SETTING, "10")) {
             for (int run = 0; run < 10; run++) {
                 overwrite(cluster, "a", "v" + run);
@@ -271,7 +274,7 @@ class ClockTruncationTest {
     }
 
     @Test
-    void storeWithoutTruncation_forgetsNothing_whateverArrives() {
+    void storeWithoutTruncation_dropsNoEntry() {
         Replica replica = TestReplica.on(new TestEngine());
         CausalContext seen = CausalContext.of(List.of(new Dot(new Actor(1, 2, 3), 4)), List.of());
         VersionSet incoming = VersionSet.of(seen, List.of());

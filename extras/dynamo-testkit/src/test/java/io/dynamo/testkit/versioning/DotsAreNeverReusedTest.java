@@ -39,7 +39,7 @@ class DotsAreNeverReusedTest {
         assertThat(dots).hasSize(count).doesNotHaveDuplicates();
     }
 
-    /** The last write of each run is with the other replicas, and not yet on the disk of the node that minted it. */
+    /** The last write of each incarnation reaches the other replicas, but not the disk of the node that minted it. */
     @Test
     void killedNode_neverReusesADot() {
         try (TestCluster cluster = TestCluster.of(3)) {
@@ -54,7 +54,7 @@ class DotsAreNeverReusedTest {
         }
     }
 
-    /** The disk goes back by some writes, its incarnation with it. */
+    /** The disk is rolled back by some writes, including its incarnation. */
     @Test
     void lostLog_neverReusesADot() {
         try (TestCluster cluster = TestCluster.of(3)) {
@@ -104,7 +104,7 @@ class DotsAreNeverReusedTest {
             two.changeEngine("a", one.engine("a").copy());
             one.restart("a");
             two.restart("a");
-            // Runs of the two clusters draw from the same seeds in turn: one more, so that they do not draw alike.
+            // Both clusters draw from the same sequence of seeds. One more restart makes them differ.
             two.restart("a");
             put(one, "a", 3);
             put(two, "a", 3);
@@ -112,7 +112,7 @@ class DotsAreNeverReusedTest {
         }
     }
 
-    /** As a fallback does with what it delivered. */
+    /** Like a fallback after it has delivered a hint. */
     @Test
     void recordDeliveredAndForgotten_neverReusesADot() {
         try (TestCluster cluster = TestCluster.of(3, UNCACHED, "0B")) {
@@ -124,7 +124,7 @@ class DotsAreNeverReusedTest {
         }
     }
 
-    /** Nobody remembers the key, and so nobody can warn who writes it next. */
+    /** No node remembers the key, so nothing can warn its next writer. */
     @Test
     void purgedKey_neverReusesADot() {
         try (TestCluster cluster = TestCluster.of(3, UNCACHED, "0B")) {
@@ -139,7 +139,7 @@ class DotsAreNeverReusedTest {
         }
     }
 
-    /** It comes back with a record that shows this node's own actor, but not how far it had counted. */
+    /** The partition returns with a record that shows this node's own actor, but not its highest counter. */
     @Test
     void partitionThatMovedAwayAndBack_neverReusesADot() {
         try (TestCluster cluster = TestCluster.of(3, UNCACHED, "0B")) {

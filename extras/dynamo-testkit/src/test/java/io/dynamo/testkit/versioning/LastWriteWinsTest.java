@@ -170,7 +170,7 @@ class LastWriteWinsTest {
             assertThat(cluster.held("c", "k").isEmpty()).isTrue();
             long old = cluster.held("b", "k").highestTimestamp();
 
-            // c has not heard of it: only the context says how high the new stamp has to be.
+            // c has not seen that version: only the context shows how high the new timestamp has to be.
             store(cluster, "c").put("k", "new", Context.fromToken(seen.toToken()));
             assertThat(cluster.held("c", "k").highestTimestamp()).isGreaterThan(old);
             repair(cluster);
@@ -270,9 +270,9 @@ class LastWriteWinsTest {
         }
     }
 
-    /** The writer had seen only the version from the future. What it replaced stays replaced, what it had not seen wins. */
+    /** The writer had seen only the version from the future. That version stays replaced, and the unseen one wins. */
     @Test
-    void lww_winnerIsReplacedByALowerTimestamp_theVersionThatLostIsNotLost() {
+    void lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives() {
         try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
             cluster.setClock("b", Duration.ofDays(30));
             List.of("a", "b", "c").forEach(id -> cluster.start(id));

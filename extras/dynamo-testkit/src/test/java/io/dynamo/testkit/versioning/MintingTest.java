@@ -31,8 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Only the node that stores a write first mints its dot, with its own actor, and never the same dot twice (design: who
- * mints).
+ * Only the node that stores a write first mints its dot, with its own actor, and never the same dot twice (ADR 0002).
  */
 class MintingTest {
 
@@ -76,14 +75,15 @@ class MintingTest {
     }
 
     @Test
-    void incomingRecordThatShowsTheOwnActorAhead_makesItDrawANewOne() {
+    void incomingRecordAheadOfTheOwnActor_forcesANewActor() {
         try (TestCluster cluster = TestCluster.of(3, "cache.bytes", "0B")) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             TestEngine old = cluster.engine("a").copy();
             cluster.text("a").put("k", "two", first.context(), Option.w(3));
             cluster.engine("a").restoreRecords(old);
 
-            // b tells a what a has forgotten: now a knows the counter, but not what it once sent to which node.
+            // b restores the record that a has lost. Now a knows the counter, but not which dots it once sent to other
+            // nodes.
             cluster.text("b").put("k", "other", Context.none(), Option.w(3));
             cluster.text("a").put("k", "three", Context.none(), Option.w(3));
             cluster.repair("k");
@@ -96,7 +96,7 @@ class MintingTest {
     }
 
     @Test
-    void contextThatShowsTheOwnActorAhead_makesItDrawANewOne() {
+    void contextAheadOfTheOwnActor_forcesANewActor() {
         try (TestCluster cluster = TestCluster.of(3, "cache.bytes", "0B")) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             TestEngine old = cluster.engine("a").copy();
@@ -104,7 +104,7 @@ class MintingTest {
             cluster.text("a").put("k", "three", second.context(), Option.w(3));
             cluster.engine("a").restoreRecords(old);
 
-            // The context proves counter 2, but 3 was minted too: going on at 3 would name two writes alike.
+            // The context proves counter 2, but 3 was minted too: continuing at 3 would give two writes the same dot.
             cluster.text("a").put("k", "four", second.context(), Option.w(3));
             cluster.repair("k");
 
@@ -128,9 +128,9 @@ class MintingTest {
         }
     }
 
-    /** The directory may be a restored copy, whatever its last run said when it ended. */
+    /** The directory may be a restored copy, even if its last incarnation stopped cleanly. */
     @Test
-    void cleanStop_provesNothing_andTheNextStartDrawsANewIncarnation() {
+    void cleanStop_nextStartStillDrawsANewIncarnation() {
         try (TestCluster cluster = TestCluster.of(1)) {
             Actor before = mint(cluster, "one");
             cluster.stop("a");
@@ -143,7 +143,7 @@ class MintingTest {
         }
     }
 
-    /** By a blind put, whose receipt shows its dot alone. */
+    /** Uses a blind put, whose receipt shows only its own dot. */
     private static Actor mint(TestCluster cluster, String value) {
         return onlyActor(TestCluster.seen(
                 cluster.text("a").put("k", value, Context.none()).context()));
@@ -166,7 +166,7 @@ class MintingTest {
     }
 
     @Test
-    void copiedDisk_neverMintsUnderTheIncarnationOnIt() {
+    void copiedDisk_neverMintsUnderTheStoredIncarnation() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             TestEngine copy = cluster.engine("a").copy();
@@ -196,7 +196,7 @@ class MintingTest {
     void newIncarnation_isSyncedBeforeItsFirstDot() {
         try (TestCluster cluster = TestCluster.unstarted(2, "stores.notes.durability", "buffered")) {
             cluster.start("b");
-            // Once before, so that the disk is claimed already and the incarnation is all that is written.
+            // Start once before, so that the disk is already claimed and only the incarnation is written.
             cluster.start("a");
             cluster.kill("a");
             cluster.time.run(Duration.ofSeconds(5));
@@ -257,7 +257,7 @@ class MintingTest {
     }
 
     @Test
-    void failedCommit_thatReachedTheDisk_isTakenFromThereAndNotFromTheCache() {
+    void failedCommit_thatReachedTheDisk_isReadFromDiskNotCache() {
         try (TestCluster cluster = TestCluster.of(3)) {
             WriteResult first = cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             assertThat(cluster.values("a", "k")).containsExactly("one");
