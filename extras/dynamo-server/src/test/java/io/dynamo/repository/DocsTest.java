@@ -145,6 +145,18 @@ class DocsTest {
         }
     }
 
+    @Test
+    void adrIndex_listsEveryAdr() {
+        Path index = document("docs/adr/README.md");
+        List<String> links = documents().stream()
+                .filter(file -> file.startsWith(index.getParent()) && !file.equals(index))
+                .map(adr -> "](" + adr.getFileName() + ")")
+                .toList();
+
+        assertThat(links).isNotEmpty();
+        assertThat(Repository.read(index)).contains(links);
+    }
+
     private static boolean has(Path source, String member) {
         return member == null
                 || Pattern.compile("\\b" + member + "\\(")
