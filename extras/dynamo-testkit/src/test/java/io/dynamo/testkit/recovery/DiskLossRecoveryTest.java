@@ -1,5 +1,8 @@
 package io.dynamo.testkit.recovery;
 
+import static io.dynamo.testkit.recovery.Recoveries.alone;
+import static io.dynamo.testkit.recovery.Recoveries.catchUp;
+import static io.dynamo.testkit.recovery.Recoveries.recoveryProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +21,6 @@ import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.scripted.TestNetwork.Sent;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A node that lost its data rejoins, and serves no reads until it has recovered (ADR 0024). */
@@ -34,33 +36,9 @@ class DiskLossRecoveryTest {
         cluster.start(id);
     }
 
-    private static Optional<RecoveryProgress> recoveryProgress(TestCluster cluster, String id) {
-        return cluster.node(id).view().recovery();
-    }
-
     private static void letIn(TestCluster cluster, String id) {
         cluster.link();
         assertThat(cluster.node(id).health().missing()).isEmpty();
-    }
-
-    private static void catchUp(TestCluster cluster, String... ids) {
-        cluster.time.runUntil(
-                () -> List.of(ids).stream()
-                        .allMatch(id -> recoveryProgress(cluster, id).isEmpty()),
-                LIMIT);
-        for (String id : ids) {
-            assertThat(recoveryProgress(cluster, id)).as(id).isEmpty();
-        }
-    }
-
-    /** Returns the values that a node reads from its own data alone. */
-    private static List<String> alone(TestCluster cluster, String id, String key) {
-        cluster.network.lose(message -> message.touches(id));
-        try {
-            return cluster.values(id, key);
-        } finally {
-            cluster.network.heal();
-        }
     }
 
     @Test

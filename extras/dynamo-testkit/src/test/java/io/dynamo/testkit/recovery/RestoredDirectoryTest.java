@@ -1,5 +1,8 @@
 package io.dynamo.testkit.recovery;
 
+import static io.dynamo.testkit.recovery.Recoveries.alone;
+import static io.dynamo.testkit.recovery.Recoveries.catchUp;
+import static io.dynamo.testkit.recovery.Recoveries.recoveryProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +17,6 @@ import io.dynamo.testkit.scripted.TestEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -23,26 +25,6 @@ import org.junit.jupiter.api.Test;
 class RestoredDirectoryTest {
 
     private static final String[] FEW = {"cluster.partitions", "8"};
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
-    private static Optional<RecoveryProgress> recoveryProgress(TestCluster cluster, String id) {
-        return cluster.node(id).view().recovery();
-    }
-
-    private static void catchUp(TestCluster cluster, String id) {
-        cluster.time.runUntil(() -> recoveryProgress(cluster, id).isEmpty(), LIMIT);
-        assertThat(recoveryProgress(cluster, id)).isEmpty();
-    }
-
-    /** Returns the values that a node reads from its own data alone. */
-    private static List<String> alone(TestCluster cluster, String id, String key) {
-        cluster.network.lose(message -> message.touches(id));
-        try {
-            return cluster.values(id, key);
-        } finally {
-            cluster.network.heal();
-        }
-    }
 
     private static void restartOn(TestCluster cluster, String id, TestEngine engine) {
         cluster.kill(id);
