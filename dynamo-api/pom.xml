@@ -14,7 +14,8 @@
   <description>What an application types against, and the SPI of storage engines, transports and runtimes.</description>
 
   <properties>
-    <javac.doclint>-Xdoclint:all/protected</javac.doclint>
+    <!-- "missing" would demand a tag for every parameter and result. SourceRules demands the comments. -->
+    <javac.doclint>-Xdoclint:all/protected,-missing</javac.doclint>
   </properties>
 
   <build>

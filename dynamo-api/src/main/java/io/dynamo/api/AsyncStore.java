@@ -11,32 +11,25 @@ import java.util.function.UnaryOperator;
  * <p>Thread: any; no method blocks. Stages complete on callback threads, which the node itself does not need. So
  * callbacks and {@code update} functions may be slow, and may wait for other operations. Extra threads run the queued
  * callbacks meanwhile. While 1,000 callbacks wait, an operation that a callback begins fails at once with
- * {@link OverloadedException}: use {@code thenCompose} for so many. A callback that is added to a completed stage runs
- * on the thread that adds it.
+ * {@link OverloadedException}: use {@code thenCompose} instead of waiting. A callback that is added to a completed
+ * stage runs on the thread that adds it.
  *
  * <p>Errors: a stage fails with the exception that the blocking call would throw. If a request is refused at once, for
  * example beyond {@code limits.in-flight}, the returned stage has already failed. Only a null argument is
  * thrown at the call.
- *
- * @param <V> the value type
  */
 public interface AsyncStore<V> {
 
     /**
      * Reads a key; see {@link Store#get}.
      *
-     * @param key the key
-     * @param options the options of this request
      * @return the value, its siblings and the context
      */
     CompletionStage<ReadResult<V>> get(String key, Option... options);
 
     /**
-     * Writes a key and replaces what is there; see {@link Store#put(String, Object, Option...)}.
+     * Writes a key and replaces its current value; see {@link Store#put(String, Object, Option...)}.
      *
-     * @param key the key
-     * @param value the new value
-     * @param options the options of its read and its write
      * @return the result, with the context for a following write
      */
     CompletionStage<WriteResult> put(String key, V value, Option... options);
@@ -44,10 +37,7 @@ public interface AsyncStore<V> {
     /**
      * Writes a key; see {@link Store#put(String, Object, Context, Option...)}.
      *
-     * @param key the key
-     * @param value the new value
      * @param context the context of the read or write that this write builds on
-     * @param options the options of this request
      * @return the result, with the context for a following write
      */
     CompletionStage<WriteResult> put(String key, V value, Context context, Option... options);
@@ -55,37 +45,20 @@ public interface AsyncStore<V> {
     /**
      * Reads, merges, changes and writes a key; see {@link Store#update}.
      *
-     * @param key the key
      * @param change computes the new value from the current one
-     * @param options the options of this request
-     * @return the function's result
      */
     CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
-    /**
-     * Deletes what is there; see {@link Store#delete(String, Option...)}.
-     *
-     * @param key the key
-     * @param options the options of its read and its write
-     * @return the result of the write
-     */
+    /** Deletes the current value; see {@link Store#delete(String, Option...)}. */
     CompletionStage<WriteResult> delete(String key, Option... options);
 
     /**
      * Deletes a key; see {@link Store#delete(String, Context, Option...)}.
      *
-     * @param key the key
      * @param context the context of the read that this delete builds on
-     * @param options the options of this request
-     * @return the result of the write
      */
     CompletionStage<WriteResult> delete(String key, Context context, Option... options);
 
-    /**
-     * Lists all keys of the store; see {@link Store#keys}.
-     *
-     * @param options the options of this request
-     * @return all keys that have a value
-     */
+    /** Lists all keys of the store; see {@link Store#keys}. */
     CompletionStage<List<String>> keys(Option... options);
 }

@@ -9,7 +9,6 @@ import java.util.Optional;
  * throttled (Dynamo §6.5). It runs at the full configured rate while requests are fast, and more slowly while they are
  * not.
  *
- * @param node the node's id
  * @param rateFraction the fraction of {@code hints.rate} and {@code anti-entropy.rate} that is allowed now, from 1/256
  *     to 1
  * @param p99 the 99th percentile of request latency at the last measurement; empty if there were too few requests
@@ -19,15 +18,7 @@ import java.util.Optional;
 public record BackgroundWorkStatus(
         String node, double rateFraction, Optional<Duration> p99, Optional<Duration> baselineP99, List<Work> work) {
 
-    /**
-     * Copies the list.
-     *
-     * @param node see the record
-     * @param rateFraction see the record
-     * @param p99 see the record
-     * @param baselineP99 see the record
-     * @param work see the record
-     */
+    /** Copies the list. */
     public BackgroundWorkStatus {
         work = List.copyOf(work);
     }
@@ -35,7 +26,6 @@ public record BackgroundWorkStatus(
     /**
      * Counts one kind of work.
      *
-     * @param kind the kind of work
      * @param done the amount done since the node started
      * @param left the amount that is known to be left
      */

@@ -37,7 +37,9 @@ final class BuiltInCodecs {
 
     private BuiltInCodecs() {}
 
-    /** UTF-8 replaces half a surrogate pair by '?', so that another text would be read than was written. */
+    /**
+     * UTF-8 replaces half a surrogate pair by '?', so the text that is read would differ from the one that was written.
+     */
     private static void refuseHalfPairs(String text) {
         int i = 0;
         while (i < text.length()) {

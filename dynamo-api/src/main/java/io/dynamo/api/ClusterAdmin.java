@@ -18,34 +18,34 @@ import java.util.concurrent.CompletionStage;
 public interface ClusterAdmin {
 
     /**
-     * Shows the members, and the change that is under way.
+     * Returns the members, and the change that is in progress.
      *
-     * @return as this node knows it now
+     * @return this node's current view
      */
     Membership members();
 
     /**
-     * Shows what a change would move, and changes nothing. It asks an owner of each moving partition for its size, for
-     * about 10 s at most.
+     * Returns the data that a change would move, without making the change. Asks an owner of each moving partition for
+     * its size, for about 10 s at most.
      *
-     * @param change the change
-     * @return the members and moves at its beginning. Completed exceptionally with an {@link IllegalArgumentException} if the
-     *     change is not possible, such as the departure of the last member; with an {@link IllegalStateException} if
-     *     another change is about to end, or no node answers; or with an {@link OverloadedException} if the node is
-     *     computing eight plans already
+     * @return the members and moves at the start of the change. Completed exceptionally with an
+     *     {@link IllegalArgumentException} if the change is not possible, such as the departure of the last member;
+     *     with an {@link IllegalStateException} if another change is about to end, or no node answers; or with an
+     *     {@link OverloadedException} if the node is computing eight plans already
      */
     CompletionStage<Membership> plan(ClusterChange change);
 
     /**
-     * Changes the cluster. Clients can read and write all the time. If a command is repeated, it waits for the same end.
-     * A join begins when the new node is opened, with its own weight and zone; this waits ten minutes for that.
+     * Changes the cluster. Clients can read and write throughout. Repeating a command waits for the same change to
+     * finish. A join begins when the new node is opened, with its own weight and zone; this method waits up to ten
+     * minutes for it.
      *
-     * @param change the change
-     * @return completes when all data has moved and all members that are up know the result. Completed exceptionally with an
-     *     {@link IllegalArgumentException} if the change is not possible; with a {@link java.util.concurrent.CancellationException}
-     *     if it was aborted, or the new node did not come; with a {@link SecurityException} if the certificate
-     *     of a remote client does not allow changes; or with an {@link IllegalStateException} if its end is not known,
-     *     as when no majority of the members agrees within 20 s. A remote client tries each member for that long
+     * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
+     *     with an {@link IllegalArgumentException} if the change is not possible; with a
+     *     {@link java.util.concurrent.CancellationException} if it was aborted, or the new node did not start; with a
+     *     {@link SecurityException} if the certificate of a remote client does not allow changes; or with an
+     *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within 20
+     *     s. A remote client tries each member for that long
      */
     CompletionStage<Membership> change(ClusterChange change);
 
@@ -53,7 +53,7 @@ public interface ClusterAdmin {
      * The members of the cluster.
      *
      * @param number the number of changes so far
-     * @param phase what is under way
+     * @param phase the step that is in progress
      * @param members the members that were not removed, sorted by id
      * @param moves the partitions that move to other owners; empty if none does
      * @param quorums N, R and W that requests use now: first of the stores that the configuration does not name, then of
@@ -64,8 +64,7 @@ public interface ClusterAdmin {
         /**
          * Returns N, R and W of a store.
          *
-         * @param store its name
-         * @return as requests use them now
+         * @return the values that requests use now
          */
         public StoreQuorum quorum(String store) {
             StoreQuorum others = quorums.get(0);
@@ -80,33 +79,31 @@ public interface ClusterAdmin {
     enum Phase {
         /** No partition moves. */
         STABLE,
-        /** New owners copy their partitions. Reads ask the old ones. */
+        /** New owners copy their partitions. Reads go to the old ones. */
         COPYING,
-        /** Reads ask the new owners. */
+        /** Reads go to the new owners. */
         SWITCHING
     }
 
     /**
      * A member.
      *
-     * @param id its node id
      * @param address host and port at which others reach it; empty if the cluster waits for its first start
      * @param zone its zone; empty if zones are not used
-     * @param isLeaving whether it hands its partitions over
-     * @param copying how many partitions it has yet to copy, as it told lately
+     * @param isLeaving whether it is handing its partitions over
+     * @param copying how many partitions it has yet to copy, as it last reported
      */
     record Member(String id, String address, String zone, boolean isLeaving, int copying) {}
 
     /**
      * A partition that moves. If stores differ in N, it has a move for each N whose owners change.
      *
-     * <p>Only a plan has keys and bytes; they are 0 otherwise. One owner counts them. Above 4,096 keys in the partition it estimates
-     * their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may miss rare large values. Several
-     * stores share these limits. If no owner answers, they are the mean of the other partitions.
+     * <p>Only a plan has keys and bytes; they are 0 otherwise. One owner counts them. Above 4,096 keys in the partition
+     * it estimates their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may miss rare
+     * large values. Several stores share these limits. If no owner answers, both are the mean of the other partitions.
      *
-     * @param partition its number
-     * @param stores the stores with this N; the empty name stands for all that have no N of their own
-     * @param from its present owners: the first N nodes of the preference list
+     * @param stores the stores with this N; the empty name stands for all stores that have no N of their own
+     * @param from its current owners: the first N nodes of the preference list
      * @param to its next owners
      * @param keys how many keys of these stores each new owner copies, with deleted ones that are not purged yet
      * @param bytes how many bytes that is, without compression

@@ -13,13 +13,7 @@ import java.util.Optional;
  */
 public record ClusterView(String node, List<MemberStatus> members, Optional<RecoveryProgress> recovery) {
 
-    /**
-     * Copies the list.
-     *
-     * @param node see the record
-     * @param members see the record
-     * @param recovery see the record
-     */
+    /** Copies the list. */
     public ClusterView {
         members = List.copyOf(members);
     }

@@ -5,15 +5,12 @@ package io.dynamo.api;
  *
  * <p>Thread: called by many threads at once, never by an I/O thread. Must be deterministic: equal values have equal
  * bytes.
- *
- * @param <V> the value type
  */
 public interface Codec<V> {
 
     /**
      * Encodes a value.
      *
-     * @param value the value
      * @return a new array with its bytes; the library keeps the array, so do not change it later
      */
     byte[] encode(V value);
@@ -22,7 +19,6 @@ public interface Codec<V> {
      * Decodes a value.
      *
      * @param bytes the bytes that {@link #encode} returned; do not change them
-     * @return the value
      */
     V decode(byte[] bytes);
 

@@ -16,7 +16,6 @@ public final class ConflictException extends DynamoException {
      * Creates the exception.
      *
      * @param message the text, which names the key
-     * @param siblings the concurrent values
      */
     public ConflictException(String message, List<?> siblings) {
         super(message, Outcome.NOT_APPLIED, null);

@@ -25,18 +25,12 @@ public abstract class Context {
     /** For the node, which creates contexts. Applications get theirs from reads and writes. */
     protected Context() {}
 
-    /**
-     * Encodes the token; called when its bytes are first needed.
-     *
-     * @return a new array
-     */
+    /** Encodes the token; called when its bytes are first needed. */
     protected abstract byte[] encoded();
 
     /**
-     * Returns the context of a blind write, which has seen no version. The write becomes a sibling of any existing
+     * {@return the context of a blind write, which has seen no version} The write becomes a sibling of any existing
      * value, or is refused if the store is configured so. A read that finds nothing returns a different context.
-     *
-     * @return the empty context
      */
     public static Context none() {
         return NONE;
@@ -46,7 +40,6 @@ public abstract class Context {
      * Wraps the bytes of a token. The node that receives the context checks whether they are valid.
      *
      * @param bytes the bytes that {@link #toBytes()} returned
-     * @return the context
      * @throws InvalidContextException if there are more than {@link #MAX_BYTES}
      */
     public static Context ofBytes(byte[] bytes) {
@@ -62,7 +55,6 @@ public abstract class Context {
      * Reads a token from text.
      *
      * @param token the text that {@link #toToken()} returned
-     * @return the context
      * @throws InvalidContextException if the text is too long or not base64url
      */
     public static Context fromToken(String token) {
@@ -77,11 +69,7 @@ public abstract class Context {
         }
     }
 
-    /**
-     * Returns the token as bytes.
-     *
-     * @return a copy
-     */
+    /** {@return the token as bytes} */
     public final byte[] toBytes() {
         return token().clone();
     }
@@ -95,11 +83,7 @@ public abstract class Context {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token());
     }
 
-    /**
-     * Returns whether this is {@link #none()}.
-     *
-     * @return true for the context of a blind write
-     */
+    /** {@return whether this is {@link #none()}} */
     public final boolean isNone() {
         return this instanceof Token given && given.token.length == 0;
     }

@@ -30,7 +30,6 @@ public interface CrdtValue<V extends CrdtValue<V>> {
     /**
      * Returns whether the value has seen any change of an actor.
      *
-     * @param actor the actor
      * @return false if the actor's next change would leave a gap that never closes
      */
     boolean knows(long actor);

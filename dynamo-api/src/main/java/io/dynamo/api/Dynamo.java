@@ -1,8 +1,8 @@
 package io.dynamo.api;
 
 /**
- * The way into a cluster: an embedded {@link DynamoNode}, or a {@code DynamoClient} outside the cluster. Their stores
- * behave alike, so code that takes a {@code Dynamo} runs on either.
+ * The entry point to a cluster: an embedded {@link DynamoNode}, or a {@code DynamoClient} outside the cluster. Their
+ * stores behave alike, so code that takes a {@code Dynamo} runs on either.
  *
  * <p>Thread: every method may be called by any thread.
  */
@@ -13,10 +13,6 @@ public interface Dynamo extends AutoCloseable {
      * Keep a method reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object.
      *
      * @param name a store of the configuration, or any other name for a store with default settings
-     * @param codec encodes the values
-     * @param reconciler merges concurrent values
-     * @param <V> the value type
-     * @return the store
      * @throws IllegalStateException if the store was opened before with another codec or reconciler
      * @throws IllegalArgumentException if the name is not valid, or if the store's mode is {@code lww} and the
      *     reconciler is not {@link Reconciler#lastWriteWins()}
@@ -24,16 +20,16 @@ public interface Dynamo extends AutoCloseable {
     <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
 
     /**
-     * Changes the running cluster: a member leaves, a dead one is removed, or a store gets another N, R or W.
+     * Returns the interface that changes the running cluster: a member leaves, a dead one is removed, or a store gets
+     * another N, R or W.
      *
-     * @return the same at every call
+     * @return the same object at every call
      */
     ClusterAdmin admin();
 
     /**
-     * Returns whether requests can be served. A client asks one of its nodes; if none answers, it is not {@code serving}.
-     *
-     * @return the health at this moment
+     * {@return whether requests can be served} A client asks one of its nodes; if none answers, it is not
+     * {@code serving}.
      */
     Health health();
 

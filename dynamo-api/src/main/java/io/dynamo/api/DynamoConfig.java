@@ -33,11 +33,7 @@ public final class DynamoConfig {
         this.settings = settings;
     }
 
-    /**
-     * Returns a configuration without settings, so that every default applies.
-     *
-     * @return the configuration
-     */
+    /** {@return a configuration without settings, so that every default applies} */
     public static DynamoConfig empty() {
         return EMPTY;
     }
@@ -45,7 +41,6 @@ public final class DynamoConfig {
     /**
      * Reads a HOCON, JSON or properties file. All settings are under {@code dynamo}.
      *
-     * @param file the file
      * @return the configuration, not yet checked against the known names
      * @throws ConfigException if the file cannot be read or parsed
      */
@@ -59,7 +54,6 @@ public final class DynamoConfig {
      * Wraps a map of settings, for example from Spring, MicroProfile, the environment or a test.
      *
      * @param settings values by dotted name, with or without the leading {@code dynamo.}
-     * @return the configuration
      */
     public static DynamoConfig of(Map<String, String> settings) {
         Objects.requireNonNull(settings, "settings");
@@ -72,7 +66,6 @@ public final class DynamoConfig {
      *
      * @param name the dotted name, with or without the leading {@code dynamo.}
      * @param value the value as it would be written in a file
-     * @return a new configuration
      */
     public DynamoConfig with(String name, Object value) {
         Objects.requireNonNull(name, "name");
@@ -81,10 +74,8 @@ public final class DynamoConfig {
     }
 
     /**
-     * Returns a copy in which every system property that starts with {@code dynamo.} replaces the setting of its name.
+     * {@return a copy in which every system property that starts with {@code dynamo.} replaces the setting of its name}
      * For programs, not for libraries: system properties belong to the whole process.
-     *
-     * @return a new configuration
      */
     public DynamoConfig withSystemProperties() {
         Map<String, Setting> merged = new LinkedHashMap<>(settings);

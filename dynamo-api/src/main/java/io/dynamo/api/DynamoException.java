@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when a correct request fails. Wrong arguments and wrong use are reported as {@link IllegalArgumentException}
  * and {@link IllegalStateException} instead.
  *
- * <p>Each subtype carries its details as data. {@link #outcome()} tells whether a failed write may still become
- * visible.
+ * <p>Each subtype carries its details as data. {@link #outcome()} says whether a failed write may still become visible.
  */
 public abstract sealed class DynamoException extends RuntimeException
         permits QuorumException,
@@ -49,7 +48,7 @@ public abstract sealed class DynamoException extends RuntimeException
     /**
      * Returns whether the write may have been applied.
      *
-     * @return the outcome; {@link Outcome#NOT_APPLIED} for every failed read
+     * @return the outcome; {@link Outcome#NOT_APPLIED} forevery failed read
      */
     public final Outcome outcome() {
         return outcome;

@@ -16,8 +16,6 @@ public interface DynamoNode extends Dynamo {
      * {@code cluster.ready-timeout} until enough members are reachable for a quorum. The node may then still recover
      * data: before another node is stopped, wait until {@link Health#ready()}.
      *
-     * @param file the configuration file
-     * @return the node
      * @throws ConfigException if the configuration is wrong; lists every problem found
      * @throws StorageFailedException if the storage cannot be opened or is damaged
      * @throws UnavailableException if the cluster refuses the node, or no seed answers
@@ -27,12 +25,7 @@ public interface DynamoNode extends Dynamo {
         return open(DynamoConfig.load(file));
     }
 
-    /**
-     * Opens a node; see {@link #open(Path)}.
-     *
-     * @param config the node's configuration
-     * @return the node
-     */
+    /** Opens a node; see {@link #open(Path)}. */
     static DynamoNode open(DynamoConfig config) {
         Objects.requireNonNull(config, "config");
         return NodeProvider.find().open(config);
@@ -61,52 +54,36 @@ public interface DynamoNode extends Dynamo {
         return NodeProvider.find().local(nodes, config);
     }
 
-    /**
-     * Returns this node's id.
-     *
-     * @return the id, as configured
-     */
+    /** {@return this node's id} */
     String id();
 
     /**
      * Opens a typed store whose reconciler is named in the configuration ({@code stores.NAME.reconciler}).
      *
-     * @param name a store of the configuration
      * @param codec encodes the values; its type must be the one that the named reconciler merges
-     * @param <V> the value type
-     * @return the store
      * @throws IllegalArgumentException if the configuration names no reconciler for this store
      */
     <V> Store<V> store(String name, Codec<V> codec);
 
-    /**
-     * Returns this node's view of the members of its cluster.
-     *
-     * @return the view at this moment
-     */
+    /** {@return this node's view of the members of its cluster} */
     ClusterView view();
 
-    /**
-     * Returns the progress of this node's background work, and how far it is throttled.
-     *
-     * @return the status at this moment
-     */
+    /** {@return the progress of this node's background work, and how far it is throttled} */
     BackgroundWorkStatus backgroundWork();
 
     /**
-     * Tells a listener from now on what this node does. The listener is called on a thread for application code, with one event
-     * at a time, in the order in which they happened. It may block; if it is slow for long it loses events, and a
-     * {@link NodeEvent.EventsLost} says how many. An exception that it throws is logged.
+     * Subscribes a listener to this node's events. The listener is called on a thread for application code, with one
+     * event at a time, in the order in which they happened. It may block; a listener that stays slow loses events, and
+     * a {@link NodeEvent.EventsLost} says how many. An exception that it throws is logged.
      *
-     * @param listener gets the events
-     * @return ends the subscription when it is closed, and selects the keys whose records are told
+     * @return the subscription, which selects the keys to watch; close it to unsubscribe
      */
     EventSubscription listen(Consumer<NodeEvent> listener);
 
     /**
-     * Shows what this node knows and stores, for tools.
+     * Returns a view of this node's state and data, for tools.
      *
-     * @return the same at every call
+     * @return the same object at every call
      */
     NodeInspector inspect();
 

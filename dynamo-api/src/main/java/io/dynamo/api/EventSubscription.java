@@ -8,23 +8,15 @@ package io.dynamo.api;
 public interface EventSubscription extends AutoCloseable {
 
     /**
-     * Asks for {@link NodeEvent.RecordChanged} events of a key: one soon, with what the node stores now, and one after each
-     * change. Idempotent.
-     *
-     * @param store the store's name
-     * @param key the key
+     * Subscribes to {@link NodeEvent.RecordChanged} events of a key: one soon, with the current record, and one after
+     * each change. Idempotent.
      */
     void watch(String store, String key);
 
-    /**
-     * Asks for no more of them.
-     *
-     * @param store the store's name
-     * @param key the key
-     */
+    /** Stops watching a key. */
     void unwatch(String store, String key);
 
-    /** Ends the subscription. The listener may still get the event that is just being passed to it. Idempotent. */
+    /** Ends the subscription. The listener may still get the event that is being delivered. Idempotent. */
     @Override
     void close();
 }

@@ -3,32 +3,22 @@ package io.dynamo.api;
 import java.util.List;
 
 /**
- * Tells whether a node works, serves requests, and allows another node to be stopped.
+ * Reports whether a node works, serves requests, and allows another node to be stopped.
  *
  * <p>Use {@code live} to restart a node, {@code serving} to send requests to it, and {@code ready} to pace a rolling
  * restart.
  *
- * @param node the node's id
  * @param live whether its storage and transport work; restart a node that is not live
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key
- * @param ready whether the next node may be stopped without loss: all members are linked, none has data to recover, and
- *     none has writes to hand off to a member that has returned, and no partition moves. No node is ready while a member
- *     is down
+ * @param ready whether the next node may be stopped without loss: all members are linked, none has data to recover,
+ *     none has writes to hand off to a member that has returned, and no partition moves. No node is ready while a
+ *     member is down
  * @param missing the ids of the members without a working connection
  * @param problem why the node is not live or not ready, in words; empty if all is well
  */
 public record Health(String node, boolean live, boolean serving, boolean ready, List<String> missing, String problem) {
 
-    /**
-     * Copies the list.
-     *
-     * @param node see the record
-     * @param live see the record
-     * @param serving see the record
-     * @param ready see the record
-     * @param missing see the record
-     * @param problem see the record
-     */
+    /** Copies the list. */
     public Health {
         missing = List.copyOf(missing);
     }

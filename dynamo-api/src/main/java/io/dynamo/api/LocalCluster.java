@@ -12,8 +12,6 @@ public interface LocalCluster extends AutoCloseable {
     /**
      * Returns a running node.
      *
-     * @param id the node's id
-     * @return the node
      * @throws IllegalArgumentException if there is no such node
      * @throws IllegalStateException if the node was killed or removed
      */
@@ -30,7 +28,6 @@ public interface LocalCluster extends AutoCloseable {
      * Stops a node as if its process had died: running requests are dropped, and nothing more is synced. Data that was
      * already synced remains.
      *
-     * @param id the node's id
      * @throws IllegalStateException if called by a thread of that node itself, as for {@link DynamoNode#close}. The
      *     node then keeps running
      */
@@ -39,23 +36,20 @@ public interface LocalCluster extends AutoCloseable {
     /**
      * Restarts a killed node with the data that it had stored.
      *
-     * @param id the node's id
-     * @return the new node
      * @throws IllegalStateException if the node is running, or was removed
      */
     DynamoNode restart(String id);
 
     /**
-     * Starts one more node, which joins the cluster and gets its share of the data. One at a time.
+     * Starts one more node, which joins the cluster and gets its share of the data. Add one node at a time.
      *
      * @return the new node, with the next letter that no node has had as its id; it serves, and copies its data meanwhile
      */
     DynamoNode add();
 
     /**
-     * Lets a node hand its data over, and stops it then. A killed node is removed, and its data is copied from the others.
+     * Has a node hand its data over, then stops it. A killed node is removed, and its data is copied from the others.
      *
-     * @param id the node's id
      * @throws IllegalArgumentException if it is the last node
      * @throws IllegalStateException if no majority of the nodes agrees within 20 s
      */

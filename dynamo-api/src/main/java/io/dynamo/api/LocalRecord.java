@@ -7,24 +7,15 @@ import java.util.Optional;
 /**
  * The versions of one key that one node stores (Dynamo §4.4). Other replicas may store others.
  *
- * @param store the store's name
- * @param key the key
  * @param versions the concurrent versions, tombstones included; empty if the node stores nothing of the key
- * @param clock the vector clock of the record: for each actor how many of its writes are known
- * @param hintFor the primaries for which the node keeps the record (hinted handoff, §4.6); empty if it is one itself
+ * @param clock the vector clock of the record: the number of known writes of each actor
+ * @param hintFor the owners for which the node keeps the record (hinted handoff, §4.6); empty if the node is an owner
+ *     itself
  */
 public record LocalRecord(
         String store, String key, List<LocalVersion> versions, List<ClockEntry> clock, List<String> hintFor) {
 
-    /**
-     * Copies the lists.
-     *
-     * @param store see the record
-     * @param key see the record
-     * @param versions see the record
-     * @param clock see the record
-     * @param hintFor see the record
-     */
+    /** Copies the lists. */
     public LocalRecord {
         versions = List.copyOf(versions);
         clock = List.copyOf(clock);
@@ -34,8 +25,8 @@ public record LocalRecord(
     /**
      * One entry of a vector clock.
      *
-     * @param node the id of the coordinator; empty if this node does not know whose actor it is
-     * @param actor names the coordinator's process: a node is another actor after a restart
+     * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to
+     * @param actor names the coordinator's process: a node has a new actor after a restart
      * @param counter the number of the write among those of the actor, from 1
      */
     public record ClockEntry(String node, String actor, long counter) {
@@ -54,7 +45,7 @@ public record LocalRecord(
     /**
      * One version.
      *
-     * @param writtenBy the write that made it
+     * @param writtenBy the write that created it
      * @param writtenAt when it was written, by the clock of its coordinator
      * @param value the encoded value; empty for a tombstone
      */

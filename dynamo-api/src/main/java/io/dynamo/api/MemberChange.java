@@ -5,25 +5,16 @@ import java.util.Objects;
 /**
  * A change of the members of a cluster, for {@link ClusterAdmin}.
  *
- * @param kind what happens
  * @param node the id of the node; empty for {@link Kind#ABORT}
  * @param successor the id of the node that takes its place; empty except for {@link Kind#REPLACE}
- * @param weight {@code node.weight} of a node that joins, 1 to 1,000; else 1
- * @param zone {@code node.zone} of a node that joins; else empty
+ * @param weight {@code node.weight} of a node that joins, 1 to 1,000; otherwise 1
+ * @param zone {@code node.zone} of a node that joins; otherwise empty
  */
 public record MemberChange(Kind kind, String node, String successor, int weight, String zone) implements ClusterChange {
 
     private static final int WEIGHT_MAX = 1_000;
 
-    /**
-     * Refuses null, and a weight out of range.
-     *
-     * @param kind see the record
-     * @param node see the record
-     * @param successor see the record
-     * @param weight see the record
-     * @param zone see the record
-     */
+    /** Refuses null, and a weight out of range. */
     public MemberChange {
         Objects.requireNonNull(kind, "kind");
         Objects.requireNonNull(node, "node");
@@ -44,20 +35,15 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
         JOIN,
         /** A member hands its partitions over. It may be stopped when the change has ended. */
         LEAVE,
-        /** A member is dead for good: its copies are made again from the other owners. Stop its process first. */
+        /** A member is dead for good: its copies are restored from the other owners. Stop its process first. */
         REMOVE,
         /** A new node takes over all partitions of a member, which leaves. No other partition moves. */
         REPLACE,
-        /** The present change is taken back, if reads do not ask the new owners yet. */
+        /** The current change is rolled back, unless reads already go to the new owners. */
         ABORT
     }
 
-    /**
-     * Creates the change in which a node joins.
-     *
-     * @param node the id of the new node
-     * @return the change
-     */
+    /** Creates the change in which a node joins. */
     public static MemberChange join(String node) {
         return new MemberChange(Kind.JOIN, node, "");
     }
@@ -65,31 +51,19 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
     /**
      * Creates the change in which a node with a weight and a zone joins.
      *
-     * @param node the id of the new node
      * @param weight its {@code node.weight}, 1 to 1,000
      * @param zone its {@code node.zone}; may be empty
-     * @return the change
      */
     public static MemberChange join(String node, int weight, String zone) {
         return new MemberChange(Kind.JOIN, node, "", weight, zone);
     }
 
-    /**
-     * Creates the change in which a member leaves.
-     *
-     * @param node its id
-     * @return the change
-     */
+    /** Creates the change in which a member leaves. */
     public static MemberChange leave(String node) {
         return new MemberChange(Kind.LEAVE, node, "");
     }
 
-    /**
-     * Creates the change in which a dead member is removed.
-     *
-     * @param node its id
-     * @return the change
-     */
+    /** Creates the change in which a dead member is removed. */
     public static MemberChange remove(String node) {
         return new MemberChange(Kind.REMOVE, node, "");
     }
@@ -101,17 +75,12 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
      *
      * @param node the id of the member
      * @param successor the id of the new node
-     * @return the change
      */
     public static MemberChange replace(String node, String successor) {
         return new MemberChange(Kind.REPLACE, node, successor);
     }
 
-    /**
-     * Creates the change that takes the present one back.
-     *
-     * @return the change
-     */
+    /** Creates the change that rolls back the current one. */
     public static MemberChange abort() {
         return new MemberChange(Kind.ABORT, "", "");
     }

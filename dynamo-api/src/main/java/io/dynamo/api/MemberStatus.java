@@ -6,16 +6,14 @@ import java.util.Optional;
 /**
  * Describes one member of the cluster as another node sees it. Other nodes may see it differently.
  *
- * @param id the member's node id
- * @param state whether the member is reachable
  * @param since how long it has been in this state
  * @param why the reason for the state in words; empty if the member is up
  * @param lastHeard time since the last sign of life; empty if there was none, or for the node itself
  * @param answersWithin the time after which an answer is overdue, from recent latencies; zero if the member was never
  *     asked
  * @param hints the number of keys for which this node, as a fallback, stores a hint for the member (Dynamo §4.6)
- * @param missedWrites the number of keys of which both nodes are replicas, and of which the member has not acknowledged
- *     a write of this node
+ * @param missedWrites the number of keys that both nodes own and for which the member has not acknowledged a write from
+ *     this node
  */
 public record MemberStatus(
         String id,

@@ -4,33 +4,21 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Shows what one node knows and stores, for tools and tests. Only {@link #compareNow} asks other nodes.
+ * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} asks other nodes.
  *
  * <p>Thread: any.
  */
 public interface NodeInspector {
 
-    /**
-     * Shows which member owns which partition of the ring (Dynamo §4.2, §6.2).
-     *
-     * @return the placement as of now
-     */
+    /** {@return which member owns which partition of the ring (Dynamo §4.2, §6.2)} */
     Placement placement();
 
-    /**
-     * Shows where a key lies on the ring, and the members that are responsible for it.
-     *
-     * @param store the store's name
-     * @param key the key
-     * @return its place as of now
-     */
+    /** Returns where a key lies on the ring, and the members that are responsible for it. */
     PlacedKey place(String store, String key);
 
     /**
-     * Reads what this node stores of a key, as a primary or as a fallback.
+     * Reads this node's record of a key, as an owner or as a fallback.
      *
-     * @param store the store's name
-     * @param key the key
      * @return the record, without versions if there is none; completed exceptionally if the storage cannot be read
      */
     CompletionStage<LocalRecord> record(String store, String key);
@@ -38,8 +26,6 @@ public interface NodeInspector {
     /**
      * Reads the hashes below a node of this node's Merkle tree (Dynamo §4.7).
      *
-     * @param store the store's name
-     * @param partition the partition's number
      * @param path the place of the tree node, in hexadecimal digits: empty for the root, then one digit for each step down
      * @return the node's 16 children; empty if the tree ends there, if there is no data, or if the tree is not built yet
      * @throws IllegalArgumentException if there is no such partition or place
@@ -50,8 +36,6 @@ public interface NodeInspector {
      * Reads the hashes of the keys below a node of this node's Merkle tree. Owners compare these where the tree ends, which is
      * at its root if the partition has few keys.
      *
-     * @param store the store's name
-     * @param partition the partition's number
      * @param path the place of the tree node, as for {@link #tree}
      * @return the first 100 keys, in the order of the tree; completed exceptionally if the storage cannot be read
      * @throws IllegalArgumentException if there is no such partition or place
@@ -59,10 +43,9 @@ public interface NodeInspector {
     CompletionStage<List<Leaf>> leaves(String store, int partition, String path);
 
     /**
-     * Compares a partition with its other owners at once, and repairs what differs. That takes a few seconds, as writes under way
-     * get the time to arrive.
+     * Compares a partition with its other owners at once, and repairs what differs. That takes a few seconds, as writes
+     * in flight are given time to arrive.
      *
-     * @param partition the partition's number
      * @return completes when all owners were compared, with the number of keys that had to be repaired here or there; an owner
      *     that does not answer adds none. Does not complete if the node is closed meanwhile
      * @throws IllegalArgumentException if there is no such partition
@@ -80,7 +63,6 @@ public interface NodeInspector {
     /**
      * One key below a Merkle tree.
      *
-     * @param key the key
      * @param hash the hash over its versions, in 32 hexadecimal digits
      */
     record Leaf(String key, String hash) {}
@@ -89,16 +71,11 @@ public interface NodeInspector {
      * The owners of all partitions.
      *
      * @param members the ids of all members, sorted
-     * @param owners the id of each partition's owner, by the partition's number
+     * @param owners the id of each partition's first owner, by the partition's number
      */
     record Placement(List<String> members, List<String> owners) {
 
-        /**
-         * Copies the lists.
-         *
-         * @param members see the record
-         * @param owners see the record
-         */
+        /** Copies the lists. */
         public Placement {
             members = List.copyOf(members);
             owners = List.copyOf(owners);
@@ -120,18 +97,11 @@ public interface NodeInspector {
      * @param position the upper half of the key's hash, in 16 hexadecimal digits; 0 is the top of the ring
      * @param partition the number of its partition
      * @param preferenceList all members in the order in which they are responsible for the key
-     * @param n how many of them are its primaries; the others are fallbacks
+     * @param n how many of them are its owners; the others are fallbacks
      */
     record PlacedKey(String position, int partition, List<String> preferenceList, int n) {
 
-        /**
-         * Copies the list.
-         *
-         * @param position see the record
-         * @param partition see the record
-         * @param preferenceList see the record
-         * @param n see the record
-         */
+        /** Copies the list. */
         public PlacedKey {
             preferenceList = List.copyOf(preferenceList);
         }

@@ -13,16 +13,13 @@ public interface NodeProvider {
      * Opens a node.
      *
      * @param config the node's settings, not yet checked
-     * @return the node
      */
     DynamoNode open(DynamoConfig config);
 
     /**
      * Opens a cluster in this JVM.
      *
-     * @param nodes the number of nodes
      * @param config the settings that all nodes share, not yet checked
-     * @return the cluster
      */
     LocalCluster local(int nodes, DynamoConfig config);
 
@@ -35,9 +32,8 @@ public interface NodeProvider {
     Map<String, DynamoConfig.Setting> parse(Path file);
 
     /**
-     * Returns the provider on the class path.
+     * {@return the provider on the class path}
      *
-     * @return the provider
      * @throws IllegalStateException if there is none
      */
     static NodeProvider find() {

@@ -8,8 +8,8 @@ import java.util.Objects;
  * Changes one setting for a single request. A later option overrides an earlier one, and any option overrides a
  * {@link #profile}. An option that does not apply to an operation is refused with {@link IllegalArgumentException}.
  *
- * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number that a
- * request or its profile names does not: the request fails with {@link QuorumException}, and nothing is written.
+ * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number set by a
+ * request or its profile does not shrink: the request fails with {@link QuorumException}, and nothing is written.
  */
 public sealed interface Option {
 
@@ -17,7 +17,6 @@ public sealed interface Option {
      * Sets R, the number of replicas that must answer a read (Dynamo §4.5).
      *
      * @param replicas the number, 1 to N
-     * @return the option
      */
     static Option r(int replicas) {
         return new Replicas(Kind.R, replicas);
@@ -27,27 +26,24 @@ public sealed interface Option {
      * Sets W, the number of replicas that must acknowledge a write (Dynamo §4.5).
      *
      * @param replicas the number, 1 to N
-     * @return the option
      */
     static Option w(int replicas) {
         return new Replicas(Kind.W, replicas);
     }
 
     /**
-     * Sets how many of the R answers must come from primaries, the first N nodes of the preference list.
+     * Sets how many of the R answers must come from primaries: the owners of the key, not fallbacks.
      *
      * @param replicas the number, 0 to N
-     * @return the option
      */
     static Option pr(int replicas) {
         return new Replicas(Kind.PR, replicas);
     }
 
     /**
-     * Sets how many of the W acknowledgements must come from primaries, the first N nodes of the preference list.
+     * Sets how many of the W acknowledgements must come from primaries: the owners of the key, not fallbacks.
      *
      * @param replicas the number, 0 to N
-     * @return the option
      */
     static Option pw(int replicas) {
         return new Replicas(Kind.PW, replicas);
@@ -58,7 +54,6 @@ public sealed interface Option {
      * by a node that keeps its data in memory.
      *
      * @param replicas the number, 0 to N
-     * @return the option
      */
     static Option durable(int replicas) {
         return new Replicas(Kind.DURABLE, replicas);
@@ -73,27 +68,21 @@ public sealed interface Option {
      * clock, so a difference between the clocks shifts the expiry.
      *
      * @param lifetime the lifetime, 1 ms to 3650 days
-     * @return the option
      */
     static Option expiresAfter(Duration lifetime) {
         return new Lifetime(lifetime);
     }
 
     /**
-     * Lets the value that a put or an update writes expire at a fixed time; see {@link #expiresAfter}.
+     * Makes the value that a put or an update writes expire at a fixed time; see {@link #expiresAfter}.
      *
      * @param end the time, from 1970 to the year 9999; it is cut to whole milliseconds
-     * @return the option
      */
     static Option expiresAt(Instant end) {
         return new End(end);
     }
 
-    /**
-     * Keeps the value that a put or an update writes for ever, whatever the store or the former value says.
-     *
-     * @return the option
-     */
+    /** Keeps the value that a put or an update writes forever, whatever the store or the former value says. */
     static Option neverExpires() {
         return Flag.NEVER_EXPIRES;
     }
@@ -103,7 +92,6 @@ public sealed interface Option {
      * reached, it fails at once, with the reason for each of them. A write may take at most {@code write-id.retention}.
      *
      * @param limit a positive duration
-     * @return the option
      */
     static Option timeout(Duration limit) {
         return new Timeout(limit, false);
@@ -113,18 +101,12 @@ public sealed interface Option {
      * Shortens the request's timeout to this limit, if the configured or requested one is longer.
      *
      * @param limit a positive duration
-     * @return the option
      */
     static Option timeoutAtMost(Duration limit) {
         return new Timeout(limit, true);
     }
 
-    /**
-     * Applies a set of options that the configuration names under {@code profiles}.
-     *
-     * @param name the profile's name
-     * @return the option
-     */
+    /** Applies a set of options that the configuration names under {@code profiles}. */
     static Option profile(String name) {
         return new Profile(name);
     }
@@ -132,8 +114,6 @@ public sealed interface Option {
     /**
      * Sends a read to all N replicas at once, as in the paper. By default a read asks R replicas, and more if one is
      * slow.
-     *
-     * @return the option
      */
     static Option askAll() {
         return Flag.ASK_ALL;
@@ -147,7 +127,6 @@ public sealed interface Option {
      * @param seen the context of the session's last read or write of this key; {@link Context#none()} has no effect. If
      *     its newest write is older than {@code session.lifetime}, the read does not wait; see
      *     {@link ReadResult#sessionExpired()}
-     * @return the option
      */
     static Option session(Context seen) {
         return new Session(seen);
@@ -158,7 +137,6 @@ public sealed interface Option {
      * applied again. An update can be retried only through the node or client that made it; see {@link Store#update}.
      *
      * @param id the id of the first attempt
-     * @return the option
      */
     static Option retryOf(WriteId id) {
         return new Id(id, true);
@@ -169,17 +147,12 @@ public sealed interface Option {
      * earlier attempt is looked up. Not for {@code update}, which names its own write.
      *
      * @param id a new id, whose random bits no other write uses
-     * @return the option
      */
     static Option writeId(WriteId id) {
         return new Id(id, false);
     }
 
-    /**
-     * Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}.
-     *
-     * @return the option
-     */
+    /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
     static Option trace() {
         return Flag.TRACE;
     }
@@ -204,16 +177,11 @@ public sealed interface Option {
         ASK_ALL,
         /** Record a trace. */
         TRACE,
-        /** Keep the value for ever. */
+        /** Keep the value forever. */
         NEVER_EXPIRES
     }
 
-    /**
-     * Sets a number of replicas.
-     *
-     * @param kind the quantity
-     * @param count the number
-     */
+    /** Sets a number of replicas. */
     record Replicas(Kind kind, int count) implements Option {}
 
     /**
@@ -223,12 +191,7 @@ public sealed interface Option {
      * @param onlyShortens whether a shorter configured timeout stays in force
      */
     record Timeout(Duration limit, boolean onlyShortens) implements Option {
-        /**
-         * Checks the range.
-         *
-         * @param limit see the record
-         * @param onlyShortens see the record
-         */
+        /** Checks the range. */
         public Timeout {
             Objects.requireNonNull(limit, "limit");
             if (limit.isNegative() || limit.isZero()) {
@@ -247,11 +210,7 @@ public sealed interface Option {
         private static final Duration SHORTEST = Duration.ofMillis(1);
         private static final Duration LONGEST = Duration.ofDays(3_650);
 
-        /**
-         * Checks the range.
-         *
-         * @param lifetime see the record
-         */
+        /** Checks the range. */
         public Lifetime {
             Objects.requireNonNull(lifetime, "lifetime");
             if (lifetime.compareTo(SHORTEST) < 0 || lifetime.compareTo(LONGEST) > 0) {
@@ -270,11 +229,7 @@ public sealed interface Option {
         private static final Instant FIRST = Instant.ofEpochMilli(1);
         private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
 
-        /**
-         * Checks the range.
-         *
-         * @param end see the record
-         */
+        /** Checks the range. */
         public End {
             Objects.requireNonNull(end, "end");
             if (end.isBefore(FIRST) || end.isAfter(LAST)) {
@@ -289,11 +244,7 @@ public sealed interface Option {
      * @param name the key under {@code profiles}
      */
     record Profile(String name) implements Option {
-        /**
-         * Refuses null.
-         *
-         * @param name see the record
-         */
+        /** Refuses null. */
         public Profile {
             Objects.requireNonNull(name, "name");
         }
@@ -305,11 +256,7 @@ public sealed interface Option {
      * @param seen the context of the session's last read or write of the key
      */
     record Session(Context seen) implements Option {
-        /**
-         * Refuses null.
-         *
-         * @param seen see the record
-         */
+        /** Refuses null. */
         public Session {
             Objects.requireNonNull(seen, "seen");
         }
@@ -318,16 +265,10 @@ public sealed interface Option {
     /**
      * Identifies a write.
      *
-     * @param id the write's id
      * @param repeated whether the write may have been tried before
      */
     record Id(WriteId id, boolean repeated) implements Option {
-        /**
-         * Refuses null.
-         *
-         * @param id see the record
-         * @param repeated see the record
-         */
+        /** Refuses null. */
         public Id {
             Objects.requireNonNull(id, "id");
         }

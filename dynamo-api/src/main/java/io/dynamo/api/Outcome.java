@@ -1,6 +1,6 @@
 package io.dynamo.api;
 
-/** Tells whether a failed write may have been applied. */
+/** Says whether a failed write may have been applied. */
 public enum Outcome {
     /** Nothing was stored or sent, so the write will never become visible. It is safe to write again. */
     NOT_APPLIED,

@@ -21,8 +21,6 @@ public final class Plugins {
     /**
      * Returns all providers of a service, one for each class.
      *
-     * @param service the service
-     * @param <S> the service's type
      * @return the providers, starting with those that this library's class loader finds
      */
     public static <S> Stream<S> load(Class<S> service) {
@@ -35,9 +33,8 @@ public final class Plugins {
     }
 
     /**
-     * Returns which providers {@link #load} has ignored, for the message that one was not found.
+     * Describes the providers that {@link #load} has ignored, for the message that a provider was not found.
      *
-     * @param service the service
      * @return the end of a sentence; empty if all were usable
      */
     public static String ignored(Class<?> service) {
@@ -47,9 +44,9 @@ public final class Plugins {
     }
 
     /**
-     * Adds the providers that implement this library's service, and returns why it ignores the others. Application servers often
-     * have a second copy of the library in sight of the context class loader, and its providers implement a service of their
-     * own.
+     * Adds the providers that implement this library's service, and returns why it ignores the others. Application
+     * servers often have a second copy of the library visible to the context class loader, and its providers implement
+     * a service of their own.
      */
     private static <S> List<String> addUsable(Iterator<S> providers, Map<String, ? super S> found) {
         List<String> ignored = new ArrayList<>();

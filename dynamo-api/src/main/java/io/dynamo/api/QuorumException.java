@@ -23,7 +23,7 @@ public final class QuorumException extends DynamoException {
      * @param operation the request, for example {@code put carts/alice}
      * @param outcome whether the write may have been applied
      * @param required the number of replicas that had to answer
-     * @param acknowledged the number that did
+     * @param acknowledged the number that answered
      * @param replicas the answer of each replica
      * @param writeId the id of the write; null for a read
      */

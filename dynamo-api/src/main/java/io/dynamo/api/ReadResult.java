@@ -7,8 +7,6 @@ import java.util.Optional;
 /**
  * The result of a read: the merged value, the siblings it was merged from, and the context for a following write
  * (Dynamo §4.1).
- *
- * @param <V> the value type
  */
 public interface ReadResult<V> {
 

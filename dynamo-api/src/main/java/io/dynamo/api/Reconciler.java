@@ -9,8 +9,6 @@ package io.dynamo.api;
  *
  * <p>Thread: called on application and callback threads, never on a node's internal ones. If it throws, the siblings
  * stay unchanged and the caller gets a {@link ValueException}.
- *
- * @param <V> the value type
  */
 @FunctionalInterface
 public interface Reconciler<V> {
@@ -18,8 +16,6 @@ public interface Reconciler<V> {
     /**
      * Merges two concurrent values.
      *
-     * @param a one value
-     * @param b the other value
      * @return a value that contains the changes of both
      */
     V merge(V a, V b);
@@ -28,7 +24,6 @@ public interface Reconciler<V> {
      * Returns the policy that never merges. While a key has several values, {@link ReadResult#value()} throws a
      * {@link ConflictException}, and the application chooses from {@link ReadResult#siblings()}.
      *
-     * @param <V> the value type
      * @return the policy, always the same object
      */
     static <V> Reconciler<V> siblings() {
@@ -39,7 +34,6 @@ public interface Reconciler<V> {
      * Returns the policy that keeps the value with the highest timestamp (Dynamo §4.4, "last write wins"). All other
      * concurrent writes are lost.
      *
-     * @param <V> the value type
      * @return the policy, always the same object
      */
     static <V> Reconciler<V> lastWriteWins() {

@@ -33,13 +33,7 @@ public final class ReconcilerLaws {
 
     private ReconcilerLaws() {}
 
-    /**
-     * Checks 1,000 cases from a fixed seed.
-     *
-     * @param reconciler the merge
-     * @param generator creates values
-     * @param <V> the value type
-     */
+    /** Checks 1,000 cases from a fixed seed. */
     public static <V> void check(Reconciler<V> reconciler, Function<RandomGenerator, V> generator) {
         check(reconciler, generator, DEFAULT_SEED, DEFAULT_CASES);
     }
@@ -47,11 +41,8 @@ public final class ReconcilerLaws {
     /**
      * Checks the given number of cases.
      *
-     * @param reconciler the merge
-     * @param generator makes values
      * @param seed of the random numbers the generator gets
      * @param cases how many, at least 1
-     * @param <V> the value type
      */
     public static <V> void check(
             Reconciler<V> reconciler, Function<RandomGenerator, V> generator, long seed, int cases) {
@@ -60,14 +51,7 @@ public final class ReconcilerLaws {
         new Run<>(reconciler, null, seed, cases).run(generator);
     }
 
-    /**
-     * Checks 1,000 cases from a fixed seed, and their encoded bytes.
-     *
-     * @param reconciler the merge
-     * @param generator creates values
-     * @param codec encodes the values
-     * @param <V> the value type
-     */
+    /** Checks 1,000 cases from a fixed seed, and their encoded bytes. */
     public static <V> void check(Reconciler<V> reconciler, Function<RandomGenerator, V> generator, Codec<V> codec) {
         check(reconciler, generator, codec, DEFAULT_SEED, DEFAULT_CASES);
     }
@@ -75,12 +59,8 @@ public final class ReconcilerLaws {
     /**
      * Checks the given number of cases, encoded bytes too.
      *
-     * @param reconciler the merge
-     * @param generator makes values
-     * @param codec of the values
      * @param seed of the random numbers the generator gets
      * @param cases how many, at least 1
-     * @param <V> the value type
      */
     public static <V> void check(
             Reconciler<V> reconciler, Function<RandomGenerator, V> generator, Codec<V> codec, long seed, int cases) {

@@ -12,12 +12,7 @@ import java.util.List;
  */
 public record RecoveryProgress(int partitions, List<String> waitingFor) {
 
-    /**
-     * Copies the list.
-     *
-     * @param partitions see the record
-     * @param waitingFor see the record
-     */
+    /** Copies the list. */
     public RecoveryProgress {
         waitingFor = List.copyOf(waitingFor);
     }

@@ -5,8 +5,6 @@ import java.time.Duration;
 /**
  * Describes how one replica answered a request.
  *
- * @param node the replica's node id
- * @param status the kind of answer
  * @param elapsed the time from the start of the request to the answer, or to the end of waiting
  * @param detail the cause of a failure in words; empty otherwise
  */

@@ -17,8 +17,6 @@ import java.util.stream.Stream;
  *
  * <p>Errors: {@link IllegalArgumentException} for a key or value that is empty or too long, or an option that is impossible or does not apply; a
  * subtype of {@link DynamoException} for a failed operation.
- *
- * @param <V> the value type
  */
 public interface Store<V> {
 
@@ -26,18 +24,16 @@ public interface Store<V> {
      * Reads a key (Dynamo §4.5): asks R replicas and merges their answers.
      *
      * @param key 1 byte to 1 KiB as UTF-8
-     * @param options the options of this request
      * @return the value, its siblings and the context
      */
     ReadResult<V> get(String key, Option... options);
 
     /**
-     * Writes a key and replaces what is there, as a map does: reads the key's context, and writes with it. A concurrent
-     * write through another node survives as a sibling.
+     * Writes a key and replaces its current value, as a map does: reads the key's context, and writes with it. A
+     * concurrent write through another node survives as a sibling.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param value the new value, encoded to at most the configured {@code limits.value}
-     * @param options the options of its read and its write
      * @return the result, with the context for a following write
      */
     WriteResult put(String key, V value, Option... options);
@@ -48,7 +44,6 @@ public interface Store<V> {
      * @param key 1 byte to 1 KiB as UTF-8
      * @param value the new value, encoded to at most the configured {@code limits.value}
      * @param context the context of the read or write that this write builds on
-     * @param options the options of this request
      * @return the result, with the context for a following write
      */
     WriteResult put(String key, V value, Context context, Option... options);
@@ -66,17 +61,13 @@ public interface Store<V> {
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param change computes the new value from the current one; an empty value means a missing key, or deletes it
-     * @param options the options of this request
-     * @return the function's result
      */
     Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
     /**
-     * Deletes what is there: reads the key's context, and deletes with it. A concurrent write survives.
+     * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives.
      *
      * @param key 1 byte to 1 KiB as UTF-8
-     * @param options the options of its read and its write
-     * @return the result of the write
      */
     WriteResult delete(String key, Option... options);
 
@@ -85,8 +76,6 @@ public interface Store<V> {
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param context the context of the read that this delete builds on
-     * @param options the options of this request
-     * @return the result of the write
      */
     WriteResult delete(String key, Context context, Option... options);
 
@@ -94,17 +83,12 @@ public interface Store<V> {
      * Lists all keys of this store in the whole cluster that have a value, each once, in no particular order. Scans
      * every partition on R replicas.
      *
-     * @param options the options of this request
      * @return the keys, read lazily; close the stream after use
      * @throws QuorumException while reading, if a part of the cluster is unreachable; a partial list never looks
      *     complete
      */
     Stream<String> keys(Option... options);
 
-    /**
-     * Returns the same store with operations that do not block.
-     *
-     * @return a view of this store
-     */
+    /** {@return the same store with operations that do not block} */
     AsyncStore<V> async();
 }

@@ -7,8 +7,8 @@ import java.util.Objects;
  *
  * @param store the name of the store; empty for all stores that the configuration does not name
  * @param n how many replicas each key has
- * @param r how many of them must answer a read that does not say it itself, 1 to N
- * @param w how many of them must acknowledge a write that does not say it itself, 1 to N
+ * @param r how many of them must answer a read by default, 1 to N
+ * @param w how many of them must acknowledge a write by default, 1 to N
  */
 public record StoreQuorum(String store, int n, int r, int w) implements ClusterChange {
 
@@ -17,10 +17,6 @@ public record StoreQuorum(String store, int n, int r, int w) implements ClusterC
     /**
      * Refuses impossible numbers.
      *
-     * @param store see the record
-     * @param n see the record
-     * @param r see the record
-     * @param w see the record
      * @throws IllegalArgumentException if a number is not allowed; names it
      */
     public StoreQuorum {

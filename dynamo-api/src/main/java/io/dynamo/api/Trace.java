@@ -7,13 +7,13 @@ import java.util.Locale;
 /**
  * The messages of one request between its coordinator and the replicas, with their times (Dynamo §4.5).
  *
- * <p>Times begin with the request and are read from one clock, that of the node that tells the trace. When a message arrived
- * elsewhere is therefore an estimate: the middle between a message and its answer. {@link NodeEvent.RequestServed} tells it
- * exactly, if the nodes share a clock.
+ * <p>Times count from the start of the request, on the clock of the node that reports the trace. The arrival time at
+ * another node is therefore an estimate: halfway between a message and its answer. If the nodes share a clock,
+ * {@link NodeEvent.RequestServed} gives the exact time.
  *
  * @param coordinator the node that coordinated the request; empty in {@link #EMPTY}
  * @param preferenceList all members in the order in which they are responsible for the key: the first {@code n} are its
- *     primaries, the others its fallbacks
+ *     owners, the others its fallbacks
  * @param n how many replicas the store keeps
  * @param required how many answers the request needed, R or W
  * @param messages in the order in which they were sent. The coordinator's own replica appears as messages from the
@@ -33,17 +33,7 @@ public record Trace(
     /** The trace of a request without {@link Option#trace()}. */
     public static final Trace EMPTY = new Trace("", List.of(), 0, 0, List.of(), Duration.ZERO, Duration.ZERO);
 
-    /**
-     * Copies the list.
-     *
-     * @param coordinator see the record
-     * @param preferenceList see the record
-     * @param n see the record
-     * @param required see the record
-     * @param messages see the record
-     * @param quorumAt see the record
-     * @param doneAt see the record
-     */
+    /** Copies the list. */
     public Trace {
         preferenceList = List.copyOf(preferenceList);
         messages = List.copyOf(messages);
@@ -61,7 +51,7 @@ public record Trace(
         ACK,
         /** Says that a replica or a coordinator could not do what was asked. */
         REFUSED,
-        /** Passes a write on to a node that may coordinate it. */
+        /** Forwards a write to a node that may coordinate it. */
         FORWARD,
         /** Brings a replica up to date after a read (read repair). */
         REPAIR
@@ -71,13 +61,10 @@ public record Trace(
      * One message.
      *
      * @param at when it was sent
-     * @param took how long it was under way; zero if that is not known
-     * @param from the sender's node id
-     * @param to the receiver's node id
-     * @param what its purpose
-     * @param hintFor the primaries for which the replica keeps the version (hinted handoff, §4.6); empty for a primary
-     * @param lost whether it is known, or has to be assumed, that it was not answered
-     * @param detail more about it in words: the kind of answer, the reason of a refusal; may be empty
+     * @param took its transit time; zero if unknown
+     * @param hintFor the owners for which the replica keeps the version (hinted handoff, §4.6); empty for an owner
+     * @param lost whether it is known or assumed to have gone unanswered
+     * @param detail details in words: the kind of answer, the reason for a refusal; may be empty
      */
     public record Message(
             Duration at,
@@ -104,7 +91,7 @@ public record Trace(
     }
 
     /**
-     * The whole trace, one message a line, for logs.
+     * The whole trace, one message per line, for logs.
      *
      * @return empty for {@link #EMPTY}
      */

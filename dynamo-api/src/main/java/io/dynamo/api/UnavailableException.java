@@ -12,7 +12,7 @@ public final class UnavailableException extends DynamoException {
     /**
      * Creates the exception of an operation that has written nothing.
      *
-     * @param message what is not available, and why
+     * @param message what is unavailable, and why
      */
     public UnavailableException(String message) {
         this(message, Outcome.NOT_APPLIED, null, null);
@@ -21,7 +21,7 @@ public final class UnavailableException extends DynamoException {
     /**
      * Creates the exception.
      *
-     * @param message what is not available, and why
+     * @param message what is unavailable, and why
      * @param outcome whether the write may have been applied
      * @param writeId the id of the write, if there is one
      * @param cause the underlying failure, if any

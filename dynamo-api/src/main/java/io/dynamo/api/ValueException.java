@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * Thrown when the application's codec or reconciler fails on a value that was read. The stored versions stay unchanged.
  *
- * <p>The way out: repair the value from {@link #values()}, and put it with {@link #context()}; or delete the key with that
- * context.
+ * <p>To recover, repair the value from {@link #values()}, and put it with {@link #context()}; or delete the key with
+ * that context.
  */
 public final class ValueException extends DynamoException {
 
@@ -20,7 +20,6 @@ public final class ValueException extends DynamoException {
      *
      * @param message the store, the key, and whether the codec or the reconciler failed
      * @param cause the exception of the application's code
-     * @param context the context of the read
      * @param values the encoded values that were read
      */
     public ValueException(String message, Throwable cause, Context context, List<byte[]> values) {
@@ -32,11 +31,7 @@ public final class ValueException extends DynamoException {
         this.values = List.copyOf(values);
     }
 
-    /**
-     * Returns the context of the read that failed. A put or delete with it replaces the values.
-     *
-     * @return the context
-     */
+    /** {@return the context of the read that failed} A put or delete with it replaces the values. */
     public Context context() {
         return context;
     }

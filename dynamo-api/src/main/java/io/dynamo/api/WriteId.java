@@ -11,12 +11,7 @@ package io.dynamo.api;
  */
 public record WriteId(long epochMillis, long random) implements Comparable<WriteId> {
 
-    /**
-     * Checks the range.
-     *
-     * @param epochMillis see the record
-     * @param random see the record
-     */
+    /** Checks the range. */
     public WriteId {
         if (epochMillis < 0) {
             throw new IllegalArgumentException("epochMillis = " + epochMillis + "; must not be negative");

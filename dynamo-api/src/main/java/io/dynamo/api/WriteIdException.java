@@ -13,7 +13,6 @@ public final class WriteIdException extends DynamoException {
      *
      * @param message why the id is refused
      * @param outcome whether an earlier attempt may have been applied
-     * @param writeId the id
      */
     public WriteIdException(String message, Outcome outcome, WriteId writeId) {
         super(message, outcome, writeId, null);

@@ -18,16 +18,7 @@ import java.util.List;
 public record WriteResult(
         Context context, WriteId id, String coordinator, List<String> acknowledged, List<String> hinted, Trace trace) {
 
-    /**
-     * Copies the lists.
-     *
-     * @param context see the record
-     * @param id see the record
-     * @param coordinator see the record
-     * @param acknowledged see the record
-     * @param hinted see the record
-     * @param trace see the record
-     */
+    /** Copies the lists. */
     public WriteResult {
         acknowledged = List.copyOf(acknowledged);
         hinted = List.copyOf(hinted);

@@ -19,12 +19,14 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
-    /** The largest number of extra threads. From half of it on, {@link #mayBegin} refuses operations of callbacks. */
+    /**
+     * The largest number of extra threads. Once half of them run, {@link #mayBegin} refuses operations of callbacks.
+     */
     public static final int EXTRA_MAX = 2_000;
 
     /** The message of an operation that {@link #mayBegin} refuses. */
     public static final String REFUSAL = "refused, because " + EXTRA_MAX / 2
-            + " callbacks wait already: use thenCompose in callbacks, instead of waiting in them";
+            + " callbacks are already waiting: use thenCompose in callbacks, instead of waiting in them";
 
     private static final int THREADS = 2;
     private static final int CHECK_MILLIS = 10;
@@ -38,11 +40,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     private final AtomicInteger extra = new AtomicInteger();
     private final AtomicLong endedOnExtra = new AtomicLong();
 
-    /**
-     * Creates the executor; threads start when they are needed.
-     *
-     * @param name the name of the threads
-     */
+    /** Creates the executor; threads start when they are needed. */
     public CallbackThreads(String name) {
         this.name = name;
         LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -70,7 +68,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 
     /**
      * Returns whether the calling thread may begin an operation whose result needs a callback thread. False if it is a
-     * callback, and so many others wait that a further one could wait forever.
+     * callback, and so many callbacks are waiting that one more could wait forever.
      *
      * @return false if the operation must be refused
      */
@@ -80,7 +78,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
                 || callback.owner != this;
     }
 
-    /** Lets all threads end as soon as nothing is left to do. Queued callbacks, and those that they submit, still run. */
+    /** Lets all threads end as soon as nothing is left to do. Queued callbacks, and any that they submit, still run. */
     @Override
     public void close() {
         usual.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
@@ -124,7 +122,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
             try {
                 new CallbackThread(this, this::runQueued).start();
             } catch (OutOfMemoryError e) {
-                // The system allows no more threads now: the next check tries again.
+                // The system allows no more threads now; the next check tries again.
                 extra.decrementAndGet();
                 return;
             }

@@ -2,7 +2,7 @@ package io.dynamo.internal;
 
 import java.util.concurrent.TimeUnit;
 
-/** Computes how long a caller's thread waits for a request, which should time out by itself before. */
+/** Computes how long a caller's thread waits for a request, which should time out by itself first. */
 public final class CallerTimeout {
 
     // The timeout of a request starts when its lane begins it. After a wait in a queue, or a pause of the process, it
@@ -11,11 +11,7 @@ public final class CallerTimeout {
 
     private CallerTimeout() {}
 
-    /**
-     * Returns the timeout plus a grace time of at most one second.
-     *
-     * @param timeoutNanos the timeout of the request
-     */
+    /** Returns the timeout plus a grace time of at most one second. */
     public static long beyond(long timeoutNanos) {
         return timeoutNanos + Math.min(GRACE_NANOS, Long.MAX_VALUE - Math.max(0, timeoutNanos));
     }

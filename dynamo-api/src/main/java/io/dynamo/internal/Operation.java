@@ -34,7 +34,7 @@ class Operation<R> {
     final RequestOptions options;
     final long timeoutNanos;
 
-    /** The write that may have been applied, by this operation or by the one that it retries. */
+    /** The write that may have been applied, by this operation or by the operation that it retries. */
     @Nullable
     WriteId unconfirmed;
 
@@ -99,7 +99,7 @@ class Operation<R> {
                             ? ": the calling thread was interrupted"
                             : ": no result, even after the timeout"));
         } catch (DynamoException e) {
-            // It was made on another thread, so its own stack trace does not show the caller.
+            // The exception was created on another thread, so its own stack trace does not show the caller.
             e.addSuppressed(new Exception("called here: " + this));
             return await.otherwise().apply(e);
         }
@@ -167,7 +167,7 @@ class Operation<R> {
         return unconfirmed == null ? failure : Failures.asUnknown(unconfirmed, failure);
     }
 
-    /** Runs once for an operation that has begun. */
+    /** Runs once for an operation that has started. */
     void ended(@Nullable Throwable failure) {}
 
     final boolean isAsync() {

@@ -5,13 +5,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the operations in flight on a node or client, and by that everything that they queue in it.
+ * Limits the operations in flight on a node or client, and with them all the work that they queue.
  *
  * <p>Thread: any.
  */
 public final class OperationLimit {
 
-    /** After which time a rejected caller should try again. */
+    /** How long a rejected caller should wait before it retries. */
     public static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final int operationsMax;
@@ -23,7 +23,6 @@ public final class OperationLimit {
     /**
      * Creates a limit with no operation in flight.
      *
-     * @param operationsMax the number of operations allowed
      * @param setting the name of the setting that holds this number
      * @param shed called for each rejected operation
      */
@@ -33,11 +32,7 @@ public final class OperationLimit {
         this.shed = shed;
     }
 
-    /**
-     * Returns the reserve of stack that a caller needs, as its thread runs tasks of the node.
-     *
-     * @return the reserve
-     */
+    /** Returns the reserve of stack that a caller needs, as its thread runs tasks of the node. */
     public StackReserve stack() {
         return stack;
     }
@@ -68,29 +63,19 @@ public final class OperationLimit {
     /**
      * Counts work that goes on after its caller has given up, even above the limit. Otherwise a caller that retries
      * again and again could pile it up.
-     *
-     * @param work the unfinished work
      */
     public void keepUntil(CompletionStage<?> work) {
         inFlight.incrementAndGet();
         var unused = work.whenComplete((done, failure) -> leave());
     }
 
-    /**
-     * Returns the number of operations in flight.
-     *
-     * @return the number
-     */
+    /** Returns the number of operations in flight. */
     public int inFlight() {
         return inFlight.get();
     }
 
-    /**
-     * Returns the reason for a rejection.
-     *
-     * @return the limit that was reached
-     */
+    /** Returns the reason for a rejection. */
     public String refusal() {
-        return operationsMax + " operations are in flight already (" + setting + "): retry later";
+        return operationsMax + " operations are already in flight (" + setting + "): retry later";
     }
 }

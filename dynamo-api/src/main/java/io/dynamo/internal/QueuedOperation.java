@@ -21,8 +21,8 @@ class QueuedOperation<R> extends Operation<R> {
     }
 
     /**
-     * Goes on when the earlier operations of the key have ended. It gives up while a quarter of its timeout is left: a write
-     * without time would have an unknown outcome.
+     * Continues when the earlier operations on the key have ended. Gives up with a quarter of the timeout left, as a
+     * write that runs out of time has an unknown outcome.
      */
     final Step<R> inTurn(Supplier<Step<R>> then) {
         CompletableFuture<Void> mine = queue.enter(key);

@@ -2,7 +2,7 @@ package io.dynamo.internal;
 
 /**
  * Refuses an operation whose caller has used up its stack, before the operation touches anything that other threads
- * need. Such a caller gets the {@link StackOverflowError} a little earlier than it would have come.
+ * need. Such a caller gets the {@link StackOverflowError} a little earlier than it otherwise would.
  *
  * <p>Thread: any.
  */

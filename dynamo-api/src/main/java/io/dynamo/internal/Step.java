@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of an {@link Operation}: its result, or a request that it waits for. So each operation is written once, and runs
- * on a blocked caller's thread or on callback threads alike. A step that fails throws.
+ * One step of an {@link Operation}: its result, or a request that it waits for. This lets the same code run on a
+ * blocked caller's thread or on callback threads. A step that fails throws.
  */
 sealed interface Step<R> {
 

@@ -145,8 +145,8 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
     }
 
     /**
-     * Cancels timers. Queued tasks and callbacks still run, and so do those that they submit: a caller may wait for
-     * them. Threads end when nothing is left to do.
+     * Cancels timers. Queued tasks and callbacks still run, as do any that they submit: a caller may wait for them.
+     * Threads end when nothing is left to do.
      */
     @Override
     public void close() {

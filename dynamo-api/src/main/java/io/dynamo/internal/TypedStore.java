@@ -47,7 +47,7 @@ final class TypedStore<V> implements Store<V> {
         this.reconciler = reconciler;
     }
 
-    /** An operation with its first step, ready to run in either way. */
+    /** An operation with its first step, ready to run blocking or asynchronously. */
     private record Call<R>(Operation<R> operation, Supplier<Step<R>> first) {
         R block() {
             return operation.call(first);
@@ -87,7 +87,7 @@ final class TypedStore<V> implements Store<V> {
                 .block();
     }
 
-    /** Each page is an operation of its own, as the caller may read on late or never. */
+    /** Each page is an operation of its own, as the caller may ask for the next one late or never. */
     @Override
     public Stream<String> keys(Option... options) {
         required("", options);
@@ -134,7 +134,7 @@ final class TypedStore<V> implements Store<V> {
         return new Call<>(write, () -> Operation.sendOnce(write, write.named(encoded, context), write.timeoutNanos));
     }
 
-    /** Does not decode what it replaces, so it also replaces a value that cannot be read. */
+    /** Does not decode the old value, so it also replaces a value that cannot be read. */
     private Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
         Verb verb = value == null ? Verb.REMOVE : Verb.REPLACE;
         QueuedOperation<WriteResult> replace = new QueuedOperation<>(this, verb, key, RequestOptions.of(verb, options));

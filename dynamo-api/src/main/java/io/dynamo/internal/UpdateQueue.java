@@ -14,7 +14,7 @@ final class UpdateQueue {
     /** The number of keys whose last stamp is remembered. The next update of any other key gets a new actor. */
     private static final int KEYS_MAX = 10_000;
 
-    /** The first in each queue has the turn. */
+    /** The first entry of each queue may run. */
     private final Map<String, Deque<CompletableFuture<Void>>> queues = new HashMap<>();
 
     private final Map<String, Stamp> stamps = new LinkedHashMap<>(16, 0.75f, true) {
@@ -29,7 +29,10 @@ final class UpdateQueue {
     /** Names a change of a key: its actor, and how many changes that actor has made. */
     record Stamp(long actor, long counter) {}
 
-    /** Returns a future that completes when it is the caller's turn. {@link #leave} must follow, in time or before. */
+    /**
+     * Returns a future that completes when it is the caller's turn. {@link #leave} must follow, even if the caller
+     * gives up before its turn.
+     */
     synchronized CompletableFuture<Void> enter(String key) {
         Deque<CompletableFuture<Void>> queue = queues.computeIfAbsent(key, ignored -> new ArrayDeque<>(1));
         queue.add(queue.isEmpty() ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());
@@ -40,7 +43,7 @@ final class UpdateQueue {
         CompletableFuture<Void> first;
         synchronized (this) {
             Deque<CompletableFuture<Void>> queue = Objects.requireNonNull(queues.get(key));
-            // It is the first, unless it gives up early.
+            // The caller is first in the queue, unless it gives up early.
             if (queue.peek() == turn) {
                 queue.poll();
             } else {

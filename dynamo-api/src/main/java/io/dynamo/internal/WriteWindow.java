@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits asynchronous writes to what is completed in a fifth of a second. More of them would wait until they time out,
- * and their outcome would be unknown. A refused write was not sent.
+ * Limits asynchronous writes to the number that completes in a fifth of a second. More writes would wait until they
+ * time out, and their outcome would be unknown. A refused write was not sent.
  *
- * <p>A process that has just started is slow. So it sends few writes at once, and the others wait unsent. For every eight that
- * end, one more is sent.
+ * <p>A process that has just started is slow, so it sends few writes at once, and the others wait unsent. For every
+ * eight that end, one more is sent.
  *
  * <p>Thread: any.
  */
@@ -50,7 +50,7 @@ public final class WriteWindow {
     /**
      * Creates a window without writes.
      *
-     * @param clock the present time in nanoseconds; never goes back
+     * @param clock the current time in nanoseconds; never goes back
      * @param callbacks sends the writes that had to wait
      */
     public WriteWindow(LongSupplier clock, Executor callbacks) {
@@ -62,10 +62,8 @@ public final class WriteWindow {
      * Sends a write at once, or when others have ended. It is refused if there are too many, or if it has waited for half of
      * its timeout.
      *
-     * @param timeoutNanos the timeout of the write
-     * @param write sends it; the argument is what is left of the timeout
+     * @param write sends it; the argument is the remaining timeout
      * @param refusal creates the failure of a write that is not sent
-     * @param <T> the result
      * @return the result of the write, or the refusal
      */
     public <T> CompletableFuture<T> send(
@@ -102,7 +100,7 @@ public final class WriteWindow {
     }
 
     /**
-     * Admits an update, unless there are as many as writes are allowed: their reads alone would keep the nodes from writing.
+     * Admits an update, unless updates already fill the window: their reads alone would keep the nodes from writing.
      * Its write is sent with {@link #send}.
      *
      * @return whether it is admitted; then {@link #leaveUpdate} must follow

@@ -1,5 +1,6 @@
 /**
- * Holds what an embedded node and a remote client share. Not for applications or plug-ins: it changes without notice.
+ * Holds the code that an embedded node and a remote client share. Not for applications or plug-ins: it changes without
+ * notice.
  *
  * <p>{@link io.dynamo.internal.Stores} puts codecs, merging, deadlines and {@code update} on top of a
  * {@link io.dynamo.spi.ByteStore}. The application's code runs on its own thread in blocking calls, and on callback

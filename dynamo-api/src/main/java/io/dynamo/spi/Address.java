@@ -8,12 +8,7 @@ package io.dynamo.spi;
  */
 public record Address(String host, int port) {
 
-    /**
-     * Checks the range.
-     *
-     * @param host see the record
-     * @param port see the record
-     */
+    /** Checks the range. */
     public Address {
         if (host.isBlank() || port < 0 || port > 65535) {
             throw new IllegalArgumentException(
@@ -22,7 +17,7 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Returns whether only processes on the same machine reach it, as far as its text tells.
+     * Returns whether only processes on the same machine reach it, judging by its text.
      *
      * @return true for {@code localhost}, {@code 127.0.0.1} and the like
      */

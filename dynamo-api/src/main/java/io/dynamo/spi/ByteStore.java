@@ -29,7 +29,6 @@ public interface ByteStore {
     /**
      * Returns how long an operation may take.
      *
-     * @param options the options of the operation
      * @param isWrite whether the operation writes
      * @return the timeout in nanoseconds
      */
@@ -38,21 +37,16 @@ public interface ByteStore {
     /**
      * Reads a key.
      *
-     * @param key the key
-     * @param options the options of the operation; those for writes are not looked at
-     * @param leftNanos what is left of its timeout
-     * @return the values
+     * @param options the options of the operation; write options are ignored
+     * @param leftNanos the remaining timeout
      */
     CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos);
 
     /**
      * Writes or deletes a key.
      *
-     * @param key the key
-     * @param write the write
      * @param options the options of the operation, for its quorum and its trace
-     * @param leftNanos what is left of its timeout
-     * @return the result
+     * @param leftNanos the remaining timeout
      */
     CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos);
 
@@ -60,8 +54,7 @@ public interface ByteStore {
      * Lists one page of the keys, over the whole cluster.
      *
      * @param page empty for the first page, then {@link KeyPage#next()} of the previous one
-     * @param options the options of the operation
-     * @param leftNanos what is left of its timeout
+     * @param leftNanos the remaining timeout
      * @return the page; fails if a part of the cluster is unreachable
      */
     CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos);
@@ -93,7 +86,7 @@ public interface ByteStore {
     enum Attempt {
         /** The first attempt. Its caller does not know the id, so the id is stored only if the write fails. */
         ANONYMOUS,
-        /** The first attempt. It may arrive again: the network may double its frame, or its sender may retry it. */
+        /** The first attempt. It may arrive again: the network may duplicate its frame, or its sender may retry it. */
         FIRST,
         /** A retry at the coordinator of the earlier attempts. */
         RETRY,

@@ -18,16 +18,11 @@ public interface ClientService {
      * Opens a store. Its requests count towards the limits of the node, and complete on threads that may answer a client.
      *
      * @param name a store of the configuration, or any other name for a store with default settings
-     * @return the store
      * @throws IllegalArgumentException if the name is not valid
      */
     ByteStore store(String name);
 
-    /**
-     * Creates an id for a write of a client that sent none.
-     *
-     * @return a new id
-     */
+    /** Creates an id for a write of a client that sent none. */
     WriteId newWriteId();
 
     /**
@@ -40,44 +35,26 @@ public interface ClientService {
     /**
      * Returns the place of a key on the ring (Dynamo §4.2).
      *
-     * @param key the key
      * @return its position and partition
      */
     Location locate(String key);
 
-    /**
-     * Returns the placement of partitions on members, as this node knows it now.
-     *
-     * @return a snapshot
-     */
+    /** {@return the placement of partitions on members, as this node knows it now} */
     RingView ring();
 
-    /**
-     * Returns the digest of the current {@link #ring}. Cheap enough to call for each request.
-     *
-     * @return the digest
-     */
+    /** {@return the digest of the current {@link #ring}} Cheap enough to call for each request. */
     long ringDigest();
 
-    /**
-     * Changes the members of the cluster.
-     *
-     * @return the node's own interface for that
-     */
+    /** Changes the members of the cluster. */
     ClusterAdmin admin();
 
-    /**
-     * Returns whether the node can serve requests.
-     *
-     * @return the health at this moment
-     */
+    /** {@return whether the node can serve requests} */
     Health health();
 
     /**
      * The place of a key on the ring (Dynamo §4.2).
      *
      * @param position the upper 64 bits of the key's hash, unsigned
-     * @param partition the number of the partition, 0 to Q-1
      */
     record Location(long position, int partition) {}
 
@@ -87,7 +64,6 @@ public interface ClientService {
      * @param digest identifies the placement: equal placements have equal digests
      * @param nowMillis the node's wall clock, in milliseconds since 1970
      * @param writeIdRetention how long the node remembers write ids
-     * @param members all members
      * @param preferenceLists the preference list of each partition, as indexes into {@code members} (Dynamo §4.3)
      * @param stores the stores that the configuration names
      * @param storeDefaults the settings of all other stores
@@ -113,8 +89,6 @@ public interface ClientService {
     /**
      * A member of the cluster.
      *
-     * @param id the member's node id
-     * @param address the address at which it listens
      * @param zone the member's zone, such as a data center; may be empty
      */
     record Member(String id, Address address, String zone) {}

@@ -61,8 +61,6 @@ public final class ConfigUnits {
     /**
      * Returns the known name with the smallest edit distance to an unknown one.
      *
-     * @param name the unknown name
-     * @param known the known names
      * @return the nearest name; {@code (none)} if there are no known names
      */
     public static String nearest(String name, Collection<String> known) {

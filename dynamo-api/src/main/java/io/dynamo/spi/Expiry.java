@@ -1,24 +1,19 @@
 package io.dynamo.spi;
 
 /**
- * Says when a written value expires: some time after its version is made, at a fixed time, or never.
+ * Says when a written value expires: some time after its version is created, at a fixed time, or never.
  *
  * @param afterMillis the lifetime; 0 if there is none
  * @param atMillis the fixed time, in milliseconds since 1970; 0 if there is none
  */
 public record Expiry(long afterMillis, long atMillis) {
-    /** The value stays for ever. */
+    /** The value never expires. */
     public static final Expiry NEVER = new Expiry(0, 0);
 
     // 3650 days, the limit of Option.expiresAfter.
     private static final long AFTER_MILLIS_MAX = 3_650L * 24 * 60 * 60 * 1_000;
 
-    /**
-     * Checks the range.
-     *
-     * @param afterMillis see the record
-     * @param atMillis see the record
-     */
+    /** Checks the range. */
     public Expiry {
         if (afterMillis < 0 || afterMillis > AFTER_MILLIS_MAX || atMillis < 0) {
             throw new IllegalArgumentException("afterMillis = " + afterMillis + ", atMillis = " + atMillis);
@@ -28,7 +23,7 @@ public record Expiry(long afterMillis, long atMillis) {
     /**
      * Returns the time at which the value expires.
      *
-     * @param bornMillis the time at which its version is made
+     * @param bornMillis the time at which its version is created
      * @return milliseconds since 1970; 0 for never
      */
     public long endMillis(long bornMillis) {

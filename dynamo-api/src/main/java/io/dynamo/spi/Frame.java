@@ -22,7 +22,6 @@ public interface Frame {
      *
      * @param bytes exactly one message. The array is not copied, and decoded values point into it, so it must never
      *     change
-     * @return the frame
      */
     static Frame of(byte[] bytes) {
         return new Frame() {

@@ -39,8 +39,8 @@ public interface NodeRuntime {
     /**
      * Returns the wall clock, which may jump. Only for timestamps of versions, expiry and labels.
      *
-     * @return microseconds since 1970; as fine as the clock can tell, because in a store where the last write wins,
-     *     writes within one unit are in no order
+     * @return microseconds since 1970; at the clock's full resolution, because a last-write-wins store cannot order
+     *     writes within one tick
      */
     long wallMicros();
 
@@ -83,8 +83,6 @@ public interface NodeRuntime {
      * @param stage the stage; it normally completes by itself within the limit
      * @param limitNanos the longest time to wait, in case the stage never completes; 0 or less for a stage that is
      *     complete already
-     * @param <T> the type of the result
-     * @return the result of the stage
      * @throws IllegalStateException if called by one of the runtime's own threads, even if the stage is complete, or on
      *     a virtual runtime. Callbacks may call it
      * @throws InterruptedException if interrupted; the thread's interrupt flag stays set and the stage continues

@@ -65,10 +65,6 @@ public final class PluginConfig {
      * Reads a whole number within a range.
      *
      * @param key the setting's name, without the prefix
-     * @param defaultValue the default
-     * @param min the smallest allowed value
-     * @param max the largest allowed value
-     * @return the value
      */
     public long number(String key, long defaultValue, long min, long max) {
         String allowed = "a whole number from " + min + " to " + max;
@@ -82,9 +78,7 @@ public final class PluginConfig {
      * Reads a size, written as a number with an optional unit (B, KiB, MiB, GiB).
      *
      * @param key the setting's name, without the prefix
-     * @param defaultValue the default in bytes
      * @param min the smallest allowed value in bytes
-     * @return the value in bytes
      */
     public long bytes(String key, long defaultValue, long min) {
         String allowed = "a size of at least " + min + " bytes, for example 64MiB";
@@ -98,7 +92,6 @@ public final class PluginConfig {
      * Reads a duration, written as a number with a unit (ms, s, m, h, d).
      *
      * @param key the setting's name, without the prefix
-     * @param defaultValue the default
      * @return the value, positive
      */
     public Duration duration(String key, Duration defaultValue) {
@@ -110,11 +103,9 @@ public final class PluginConfig {
     }
 
     /**
-     * Reads a yes or no.
+     * Reads a boolean.
      *
      * @param key the setting's name, without the prefix
-     * @param defaultValue the default
-     * @return the value
      */
     public boolean flag(String key, boolean defaultValue) {
         return read(key, Boolean.toString(defaultValue), "true or false", defaultValue, value -> switch (value.trim()) {

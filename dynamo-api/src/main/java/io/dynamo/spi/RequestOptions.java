@@ -11,20 +11,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of one operation, each as the last {@link Option} of its kind has set it. What no option has set is null.
+ * The options of one operation. The last {@link Option} of each kind wins; an option that was not given is null.
  *
  * @param r the answers that a read needs
  * @param pr how many of them must come from primaries
  * @param askAll whether a read asks all N replicas at once
- * @param session what a read must include; {@link Context#none()} without a session
+ * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param w the acknowledgements that a write needs
  * @param pw how many of them must come from primaries
  * @param durable how many of them must be synced to disk
  * @param expiry when a written value expires
  * @param id the id that the caller has given to a write
  * @param profile the name of a configured set of options
- * @param timeout the timeout
- * @param timeoutAtMost the longest timeout, whatever sets it
+ * @param timeoutAtMost an upper limit for the timeout, however it was set
  * @param trace whether to record the steps
  */
 public record RequestOptions(
@@ -45,7 +44,7 @@ public record RequestOptions(
     /** The options of an operation without any. */
     public static final RequestOptions NONE = gather(Map.of());
 
-    /** The operations, each with the options that apply to it beside the timeouts and the profile. */
+    /** The operations, each with the options that apply to it besides the timeouts and the profile. */
     public enum Verb {
         /** Reads a key. */
         GET("get", "r pr askAll session trace"),
@@ -72,7 +71,7 @@ public record RequestOptions(
             this.options = List.of((options + " timeout timeoutAtMost profile").split(" "));
         }
 
-        /** Returns the name of the method of the store. */
+        /** {@return the name of the store's method} */
         @Override
         public String toString() {
             return method;
@@ -82,9 +81,6 @@ public record RequestOptions(
     /**
      * Collects the options of an operation.
      *
-     * @param verb the operation
-     * @param options its options
-     * @return them, by kind
      * @throws IllegalArgumentException if one does not apply to the operation
      */
     public static RequestOptions of(Verb verb, Option... options) {
@@ -106,7 +102,7 @@ public record RequestOptions(
     /**
      * Returns the timeout of the operation.
      *
-     * @param configured the timeout that holds if no option sets one
+     * @param configured the timeout that applies if no option sets one
      * @return nanoseconds
      */
     public long timeoutNanos(Duration configured) {
@@ -160,7 +156,7 @@ public record RequestOptions(
         return option == Option.Flag.NEVER_EXPIRES ? Expiry.NEVER : null;
     }
 
-    /** Returns the name of the method that makes an option. */
+    /** Returns the name of the method that creates an option. */
     private static String name(Option option) {
         if (option instanceof Option.Replicas replicas) {
             return replicas.kind().name().toLowerCase(Locale.ROOT);

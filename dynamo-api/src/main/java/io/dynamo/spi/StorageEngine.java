@@ -23,8 +23,6 @@ public interface StorageEngine extends AutoCloseable {
     /**
      * Reads one key.
      *
-     * @param space the key space
-     * @param key the key
      * @return the value, or null if there is none. Neither side may change the array, because decoded values point into
      *     it
      * @throws StorageException if the value cannot be read
@@ -36,7 +34,7 @@ public interface StorageEngine extends AutoCloseable {
      * applied in the order of its calls.
      *
      * @param batch the changes. Neither side may change the batch or its arrays afterwards, because they may still be
-     *     being sent
+     *     in transit to other nodes
      * @param durability the failures that the write must survive once it is completed
      * @param completion called once, on any thread, with null on success or else with the failure. It may be called
      *     before this method returns. If it is never called, the replies to later batches are blocked
@@ -46,7 +44,6 @@ public interface StorageEngine extends AutoCloseable {
     /**
      * Reads a range in ascending order, from a snapshot taken at the time of the call.
      *
-     * @param space the key space
      * @param from the first key
      * @param to the first key after the range; null for the end of the key space
      * @return the entries; close the scan after use
@@ -110,10 +107,8 @@ public interface StorageEngine extends AutoCloseable {
     default void acknowledgeRollback() {}
 
     /**
-     * Returns the engine's metrics, by dotted lower-case name. Two have a meaning for all engines: {@code
-     * records.estimated}, about how many records there are, and {@code bytes}, the space that all data takes.
-     *
-     * @return a snapshot
+     * {@return the engine's metrics, by dotted lower-case name} Two have a meaning for all engines:
+     * {@code records.estimated}, about how many records there are, and {@code bytes}, the space that all data takes.
      */
     default Map<String, Long> statistics() {
         return Map.of();

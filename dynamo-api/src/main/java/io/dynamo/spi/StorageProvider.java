@@ -25,7 +25,6 @@ public interface StorageProvider {
      * together.
      *
      * @param config the settings under {@code storage.NAME}; collects the problems found
-     * @return an opener for the engine
      */
     Opener configure(PluginConfig config);
 
@@ -35,7 +34,6 @@ public interface StorageProvider {
         /**
          * Opens the engine.
          *
-         * @return the engine
          * @throws StorageException if the storage cannot be opened, or is damaged so that missing data cannot be
          *     determined
          */

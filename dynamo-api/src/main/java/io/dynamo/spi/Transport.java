@@ -12,7 +12,6 @@ public interface Transport extends AutoCloseable {
     /**
      * Starts listening and delivering.
      *
-     * @param receiver receives every frame that arrives
      * @return the address for other nodes, with the port that was actually bound
      */
     Address start(Receiver receiver);
@@ -21,7 +20,6 @@ public interface Transport extends AutoCloseable {
      * Sends a frame.
      *
      * @param to the address that {@link #start} returned on the receiving node
-     * @param frame the frame
      * @return false if the frame will probably not be delivered: the transport is closed, there is no connection, the
      *     queue to that node is full, or the frame is too large. Neither answer is certain: an accepted frame may be
      *     lost, and a broken connection may already have delivered a frame that was reported as failed
@@ -42,7 +40,7 @@ public interface Transport extends AutoCloseable {
      * Returns whether only authenticated callers can connect. Clients may be among them, so a node that wants to join the
      * cluster must then also know its secret.
      *
-     * @return false if anybody can connect
+     * @return false if anyone can connect
      */
     default boolean isAuthenticated() {
         return false;
@@ -51,7 +49,6 @@ public interface Transport extends AutoCloseable {
     /**
      * Returns why this transport has no connection to an address, as text for the health report of the node.
      *
-     * @param to the address of another node
      * @return the reason; empty if there is a connection, or nothing is known
      */
     default String problem(Address to) {
@@ -62,7 +59,6 @@ public interface Transport extends AutoCloseable {
      * Returns whether another node refused the last connection for a lasting reason, such as another cluster name. A node
      * that wants to join gives up when all its seeds do so.
      *
-     * @param to the address of another node
      * @return false if another attempt may succeed, or nothing is known; if true, {@link #problem} has the reason
      */
     default boolean isRefusedBy(Address to) {
@@ -70,10 +66,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Starts to serve clients outside the cluster, if this transport supports them. Called at most once, after
+     * Starts serving clients outside the cluster, if this transport supports them. Called at most once, after
      * {@link #start}, when the node is ready. The transport must refuse client calls that arrive earlier.
-     *
-     * @param node the node's service for clients
      */
     default void serve(ClientService node) {}
 
@@ -88,14 +82,12 @@ public interface Transport extends AutoCloseable {
          * Handles a frame.
          *
          * <p>Thread: the transport's I/O threads; must not block.
-         *
-         * @param frame the frame
          */
         void receive(Frame frame);
 
         /**
          * Returns why a node may not send frames. A transport that authenticates its callers asks this when a node
-         * connects, and tells it the reason.
+         * connects, and sends that node the reason.
          *
          * @param node the node id that the transport has verified
          * @return the reason; empty if the node may send frames

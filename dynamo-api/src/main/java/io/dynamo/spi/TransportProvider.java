@@ -18,15 +18,9 @@ public interface TransportProvider {
      *
      * @param config the settings under {@code transport.NAME}; collects the problems found
      * @param identity the identity of this node, which other nodes may verify
-     * @return the transport
      */
     Transport create(PluginConfig config, Identity identity);
 
-    /**
-     * Identifies a node.
-     *
-     * @param cluster the cluster's name
-     * @param node the node's id
-     */
+    /** Identifies a node. */
     record Identity(String cluster, String node) {}
 }

@@ -13,7 +13,6 @@ public final class WriteBatch {
     /**
      * One change: a put (key and value), a delete (key, no value) or a range delete (key and end).
      *
-     * @param space where
      * @param key the key, or the first key of a range
      * @param value the new value; null for deletes
      * @param end the first key after the range; null for single keys
@@ -22,7 +21,6 @@ public final class WriteBatch {
     /**
      * One change: a put (key and value), a delete (key, no value) or a range delete (key and end).
      *
-     * @param space the key space
      * @param key the key, or the first key of a range
      * @param value the new value; null for deletes
      * @param end the first key after the range; null for single keys
@@ -35,26 +33,13 @@ public final class WriteBatch {
     /** Creates an empty batch. */
     public WriteBatch() {}
 
-    /**
-     * Stores a value. The arrays are not copied.
-     *
-     * @param space the key space
-     * @param key the key
-     * @param value the value
-     * @return this batch
-     */
+    /** Stores a value. The arrays are not copied. */
     public WriteBatch put(KeySpace space, byte[] key, byte[] value) {
         changes.add(new Change(space, key, value, null));
         return this;
     }
 
-    /**
-     * Removes a key.
-     *
-     * @param space the key space
-     * @param key the key
-     * @return this batch
-     */
+    /** Removes a key. */
     public WriteBatch delete(KeySpace space, byte[] key) {
         changes.add(new Change(space, key, null, null));
         return this;
@@ -63,10 +48,7 @@ public final class WriteBatch {
     /**
      * Removes all keys of a range.
      *
-     * @param space the key space
-     * @param from the first key of the range
      * @param to the first key after the range
-     * @return this batch
      */
     public WriteBatch deleteRange(KeySpace space, byte[] from, byte[] to) {
         changes.add(new Change(space, from, null, to));
@@ -82,11 +64,7 @@ public final class WriteBatch {
         return changes;
     }
 
-    /**
-     * Returns whether the batch has no changes.
-     *
-     * @return true for an empty batch
-     */
+    /** {@return whether the batch has no changes} */
     public boolean isEmpty() {
         return changes.isEmpty();
     }

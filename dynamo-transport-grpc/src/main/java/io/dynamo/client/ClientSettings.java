@@ -21,7 +21,6 @@ import java.util.Map;
  * @param refresh the interval at which the ring is fetched
  * @param inFlightMax the number of operations that may run at the same time
  * @param maxResponseBytes the size of the largest response accepted
- * @param tls the certificate files
  */
 record ClientSettings(
         List<Address> seeds,

@@ -19,9 +19,8 @@ final class ClusterClock {
     private volatile boolean isDisputed = true;
 
     /**
-     * Notes what a node's clock says.
+     * Records the time that a node reported.
      *
-     * @param node the node's address
      * @param nodeMillis its time, in milliseconds since 1970
      * @param ownMillis the time of this process
      */

@@ -23,8 +23,8 @@ import java.util.Objects;
  * Connects an application without a node of its own to a cluster, over gRPC. It offers the same stores as an embedded
  * node. It knows the ring and sends each request directly to a replica of the key (Dynamo §6.4).
  *
- * <p>If a node fails, or does not answer within a quarter of the timeout, the client asks the next one. A write is not
- * applied twice by this, as long as the coordinators that have it are reachable.
+ * <p>If a node fails, or does not answer within a quarter of the timeout, the client asks the next one. This does not
+ * apply a write twice, as long as the coordinators that have it are reachable.
  *
  * <p>Thread: every method may be called by any thread. The application's code runs on its own thread in blocking calls, and on
  * the client's callback threads in asynchronous ones. All threads of the client are daemons.
@@ -49,7 +49,6 @@ public final class DynamoClient implements Dynamo {
      * Connects with default settings.
      *
      * @param seeds one or more nodes, each as {@code host:port}
-     * @return a connected client
      * @throws io.dynamo.api.UnavailableException if no seed answers
      */
     public static DynamoClient connect(String... seeds) {
@@ -61,7 +60,6 @@ public final class DynamoClient implements Dynamo {
      * Connects with the given settings.
      *
      * @param config the settings under {@code client}; see {@code docs/client.md}
-     * @return a connected client
      * @throws ConfigException if any setting is wrong; lists every problem found
      * @throws io.dynamo.api.UnavailableException if no seed answers
      * @throws IllegalStateException if the seed does not belong to the cluster {@code client.cluster}, or a certificate
@@ -76,7 +74,6 @@ public final class DynamoClient implements Dynamo {
      * Connects with the settings of a file. Needs {@code dynamo-core} on the class path to read it.
      *
      * @param file a HOCON, JSON or properties file, with the settings under {@code dynamo.client}
-     * @return a connected client
      */
     public static DynamoClient connect(Path file) {
         Objects.requireNonNull(file, "file");
@@ -114,7 +111,6 @@ public final class DynamoClient implements Dynamo {
     /**
      * Returns whether the mode of a store is {@code lww}, so that its reconciler must be {@link Reconciler#lastWriteWins()}.
      *
-     * @param store the name of the store
      * @return its mode, as the cluster has configured it
      */
     public boolean isLastWriteWins(String store) {

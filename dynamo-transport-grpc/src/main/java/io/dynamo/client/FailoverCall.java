@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Once the outcome of a write is unknown it stays unknown, even if a later node refuses the write.
  *
  * <p>Thread: any.
- *
- * @param <Q> the request
- * @param <A> the response
  */
 final class FailoverCall<Q, A> {
 
@@ -48,8 +45,7 @@ final class FailoverCall<Q, A> {
      * Describes the request.
      *
      * @param name the name for messages, for example {@code get carts/alice}
-     * @param method the gRPC method
-     * @param request creates the request of one attempt; the argument tells whether an earlier attempt may have arrived
+     * @param request creates the request of one attempt; the argument says whether an earlier attempt may have arrived
      * @param id the id of a write; null for a request that changes nothing
      * @param timeout the time limit for all attempts together
      * @param isHedged whether to ask the next node while one does not answer

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletionStage;
 /** Changes a remote cluster through any of its nodes. Thread: any. */
 final class RemoteAdmin implements ClusterAdmin {
 
-    /** A change takes as long as its data. If the node fails, another one is asked, and waits for the same change. */
+    /**
+     * A change takes as long as its data takes to move. If the node fails, another one is asked, and waits for the same
+     * change.
+     */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
 
     /** The node asks the owners of all partitions that would move. */
@@ -63,7 +66,7 @@ final class RemoteAdmin implements ClusterAdmin {
             return failure;
         }
         String doubt = failure.getCause() == null
-                ? "no node has confirmed the end; the change may go on: see members(); "
+                ? "no node has confirmed the end; the change may continue: see members(); "
                 : "";
         return new IllegalStateException(doubt + failure.getMessage(), failure);
     }

@@ -12,8 +12,6 @@ import java.util.List;
  * The placement of a cluster as a client knows it (Dynamo §6.4). Immutable.
  *
  * @param digest identifies the placement
- * @param members the addresses of all members
- * @param partitions the preference list of each partition
  */
 record Ring(long digest, List<Address> members, List<List<Address>> partitions) {
 

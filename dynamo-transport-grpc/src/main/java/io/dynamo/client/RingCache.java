@@ -58,7 +58,7 @@ final class RingCache {
 
     /**
      * Fetches the ring from the first seed that answers. The first call of a process is slow, as it loads and compiles
-     * its code. So seeds that are silent are asked again within {@code client.connect-timeout}.
+     * its code. So silent seeds are asked again within {@code client.connect-timeout}.
      *
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster

@@ -89,7 +89,6 @@ public final class AddWinsCart implements CrdtValue<AddWinsCart> {
     /**
      * Adds to the quantity of a sku.
      *
-     * @param sku the sku
      * @param quantity the quantity to add, 1 to 1,000,000
      * @return a cart with the change pending
      */
@@ -104,7 +103,6 @@ public final class AddWinsCart implements CrdtValue<AddWinsCart> {
     /**
      * Removes a sku, with all adds that this cart has seen.
      *
-     * @param sku the sku
      * @return a cart with the change pending; this cart if it does not contain the sku
      */
     public AddWinsCart remove(String sku) {
@@ -119,7 +117,6 @@ public final class AddWinsCart implements CrdtValue<AddWinsCart> {
     /**
      * Replaces the quantity that this cart has seen. Concurrent adds are still added to it.
      *
-     * @param sku the sku
      * @param quantity the new quantity, 1 to 1,000,000
      * @return a cart with the change pending
      */
@@ -190,8 +187,6 @@ public final class AddWinsCart implements CrdtValue<AddWinsCart> {
     /**
      * Merges two carts; see {@link #RECONCILER}.
      *
-     * @param a one cart
-     * @param b the other cart
      * @return a cart with every add that neither cart has seen removed
      * @throws IllegalStateException if one of them has pending changes
      */

@@ -3,7 +3,6 @@ package io.dynamo.api.cart;
 /**
  * Identifies one stamped change of a cart.
  *
- * @param actor the actor that made the change
  * @param counter the number of the change among the actor's changes, from 1
  */
 record Dot(long actor, long counter) implements Comparable<Dot> {

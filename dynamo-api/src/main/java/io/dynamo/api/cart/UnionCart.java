@@ -38,9 +38,7 @@ public final class UnionCart {
     /**
      * Adds to the quantity of a sku.
      *
-     * @param sku the sku
      * @param quantity the quantity to add, 1 to 1,000,000
-     * @return the new cart
      */
     public UnionCart add(String sku, int quantity) {
         Objects.requireNonNull(sku, "sku");
@@ -53,7 +51,6 @@ public final class UnionCart {
     /**
      * Removes a sku. It comes back if this cart is merged with one that still has it.
      *
-     * @param sku the sku
      * @return the new cart; this cart if it does not contain the sku
      */
     public UnionCart remove(String sku) {
@@ -79,8 +76,6 @@ public final class UnionCart {
     /**
      * Merges two carts. For use as a {@link io.dynamo.api.Reconciler}.
      *
-     * @param a one cart
-     * @param b the other cart
      * @return the union of both, with the larger quantity of each sku
      */
     public static UnionCart merge(UnionCart a, UnionCart b) {

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Limits the memory of all records that hinted handoff, anti-entropy and recovery hold while they wait for a peer or
  * the disk (Dynamo §4.6, §4.7). Work reserves room for each record before it reads or requests it.
  *
- * <p>The size is not known then. It is estimated from the latest records, and corrected afterwards. So the limit may be
- * exceeded by a few records when their size changes. A record larger than the limit is handled alone.
+ * <p>The size is not yet known at that point, so it is estimated from recent records and corrected afterwards. The
+ * limit may therefore be exceeded by a few records when their size changes. A record larger than the limit is handled
+ * alone.
  *
  * <p>Thread: any; a {@link Room} is confined to a lane.
  */
@@ -22,14 +23,9 @@ public final class BackgroundMemory {
     private final AtomicLong used = new AtomicLong();
     private volatile long estimate;
 
-    /**
-     * Creates the limit.
-     *
-     * @param bytesMax the maximum number of bytes
-     */
     public BackgroundMemory(long bytesMax) {
         this.bytesMax = bytesMax;
-        // Large at first: the records may be.
+        // Start with a large estimate, as the records may be large.
         this.estimate = Math.max(ESTIMATE_MIN, bytesMax / LEARNT);
     }
 
@@ -57,7 +53,7 @@ public final class BackgroundMemory {
         estimate = Math.max(ESTIMATE_MIN, bytes >= before ? bytes : before - (before - bytes) / LEARNT);
     }
 
-    /** The room of one record, in each of its copies. */
+    /** The memory reserved for one record and all its copies. */
     public final class Room {
 
         private long reserved;
@@ -77,7 +73,7 @@ public final class BackgroundMemory {
             }
         }
 
-        /** Gives the room back. Idempotent. */
+        /** Releases the reservation. Idempotent. */
         public void release() {
             if (!isReleased) {
                 isReleased = true;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Limits the rate of one kind of background work (Dynamo §6.5): a number of bytes per second, times the share that
- * {@link BackgroundThrottle} allows. Work asks for each slice before it does it. Thread: any.
+ * {@link BackgroundThrottle} allows. Work asks for permission before each slice. Thread: any.
  */
 public final class BackgroundRateLimiter {
 
@@ -18,7 +18,7 @@ public final class BackgroundRateLimiter {
     static final long WAIT_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Unused rate can be used later, but only that of this time: larger bursts would slow requests down. */
+    /** Unused rate accumulates for at most this long: larger bursts would slow requests down. */
     private static final long BURST_NANOS = 5 * WAIT_MIN_NANOS;
 
     private final NodeRuntime runtime;
@@ -26,7 +26,7 @@ public final class BackgroundRateLimiter {
     private final BackgroundThrottle throttle;
     private final BackgroundMemory memory;
     private final AtomicReference<Overdraft> overdraft;
-    // When the slices of all waiting work will be paid for, one after the other.
+    // The time at which the slices of all waiting work will have been paid for.
     private final AtomicLong turnsEndNanos;
 
     /**
@@ -42,12 +42,7 @@ public final class BackgroundRateLimiter {
     }
 
     /**
-     * Creates a limiter with full rate.
-     *
-     * @param runtime the clock
      * @param bytesPerSecond the rate at share 1
-     * @param throttle the share of the rate
-     * @param memory the limit of memory, which all limiters of a node share
      */
     public BackgroundRateLimiter(
             NodeRuntime runtime, long bytesPerSecond, BackgroundThrottle throttle, BackgroundMemory memory) {
@@ -59,7 +54,7 @@ public final class BackgroundRateLimiter {
         this.turnsEndNanos = new AtomicLong(runtime.nanoTime());
     }
 
-    /** Returns the limit of the memory for records that wait. */
+    /** Returns the memory limit for waiting records. */
     public BackgroundMemory memory() {
         return memory;
     }
@@ -82,8 +77,8 @@ public final class BackgroundRateLimiter {
     }
 
     /**
-     * Returns how long refused work should wait before it asks again. Waiting work gets turns: if all of it asked
-     * whenever some rate is free, asking would cost more than the work.
+     * Returns how long refused work should wait before it asks again. Waiting work takes turns: if all of it asked
+     * whenever some rate was free, the asking would cost more than the work.
      *
      * @param bytes the approximate size
      * @return nanoseconds from now
@@ -116,7 +111,7 @@ public final class BackgroundRateLimiter {
     }
 
     /**
-     * Returns the balance now. It is paid at the present rate, so a large slice does not wait for a rate that was low
+     * Returns the balance now. It is paid at the current rate, so a large slice does not wait for a rate that was low
      * earlier.
      */
     private Overdraft paid(Overdraft before) {
@@ -125,7 +120,7 @@ public final class BackgroundRateLimiter {
         return new Overdraft(Math.max(before.bytes() - rate * (now - before.atNanos()), -rate * BURST_NANOS), now);
     }
 
-    /** Returns bytes per nanosecond at the present share. */
+    /** Returns bytes per nanosecond at the current share. */
     private double rate() {
         return bytesPerSecond * throttle.share() / SECOND_NANOS;
     }

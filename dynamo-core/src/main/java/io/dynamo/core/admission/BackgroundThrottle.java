@@ -15,20 +15,20 @@ import java.util.function.Supplier;
  * The admission controller for background work (Dynamo §6.5): adapts its share of the configured rate to the latency of
  * requests. The rules are in the package's description. The share is never 0, so repairs finish even under load.
  *
- * <p>It works when it is asked for the share, and needs no timer. Thread: any.
+ * <p>Recomputes the share on demand, and needs no timer. Thread: any.
  */
 public final class BackgroundThrottle {
 
     /** The smallest share, however long requests take. */
     public static final double SHARE_MIN = 1.0 / 256;
 
-    /** The share that work begins with, as its cost for requests is not known yet. */
+    /** The initial share, as the effect of the work on requests is not known yet. */
     public static final double BEGIN = 1.0 / 32;
 
     private static final double GROWTH = 1.5;
     /** The most that the share grows in one step; growing by half could overload a busy machine. */
     static final double GROWTH_MAX = BEGIN;
-    /** The growth near the share that was too much last time. */
+    /** The growth near the share that proved too high last time. */
     private static final double CAREFUL_GROWTH = 1.1;
     /**
      * How much longer than the baseline requests may take. Well below 2, as each step beyond the limit is noticed only
@@ -46,19 +46,19 @@ public final class BackgroundThrottle {
     private static final double FORGOTTEN_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** A node that has not asked for a share for so long does no background work. */
+    /** A node that has not asked for a share for this long counts as doing no background work. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The length of a step while no node works. */
+    /** The length of a step while no node does background work. */
     private static final long PAUSE_STEP_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** Longer than it takes to hear by heartbeat that another member works. */
+    /** Longer than it takes a heartbeat to report that another member does background work. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** Fewer requests in a step are too few for a p99. */
+    /** A step with fewer requests has no meaningful p99. */
     private static final int FEW = 50;
-    /** So many requests make a step; with fewer, chance alone would halve the share again and again. */
+    /** The number of requests in a step; with fewer, chance alone would halve the share again and again. */
     private static final int ENOUGH = 1_000;
     /** With fewer requests a step ends after this time. */
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** Requests may always take as long as this. */
+    /** A latency up to this never counts as slow. */
     private static final long UNNOTICED_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final NodeRuntime runtime;
@@ -79,8 +79,7 @@ public final class BackgroundThrottle {
      * @param counted the histogram at that time
      * @param baselineNanos the baseline: p99 without background work; 0 if unknown
      * @param p99Nanos p99 of the last step; 0 if there were too few requests
-     * @param share the share of the rate
-     * @param tooMuch the share that was too much last time; 1 if unknown
+     * @param tooMuch the share that proved too high last time; 1 if unknown
      * @param wasSlow whether too many requests were slow in the last step, which may be chance or a pause of the
      *     process
      */
@@ -105,8 +104,8 @@ public final class BackgroundThrottle {
         }
 
         /**
-         * Grows fast below the share that was too much last time, and slowly near it, where each step may slow requests
-         * down.
+         * Grows fast below the share that proved too high last time, and slowly near it, where each step may slow
+         * requests down.
          */
         double grown() {
             double factor = share * GROWTH < tooMuch || share > tooMuch ? GROWTH : CAREFUL_GROWTH;
@@ -115,11 +114,7 @@ public final class BackgroundThrottle {
     }
 
     /**
-     * Creates the throttle of a node.
-     *
-     * @param runtime the clock
-     * @param stats the latencies of requests
-     * @param latencyMaxNanos the limit for p99 in any case
+     * @param latencyMaxNanos the absolute limit for p99
      * @param routing the members, whose heartbeats carry their shares
      */
     public BackgroundThrottle(
@@ -145,7 +140,7 @@ public final class BackgroundThrottle {
         return Math.min(own(now), othersShare());
     }
 
-    /** Returns the share as far as this node's requests allow it, whether this node works or another. */
+    /** Returns the share that this node's requests allow, whichever node does the work. */
     private double own(long now) {
         Step before = last();
         boolean isFirst = isQuiet(now);
@@ -184,8 +179,8 @@ public final class BackgroundThrottle {
     }
 
     /**
-     * Forgets the baseline. Requests ask other nodes now, and may take longer without any work: those of a cluster with one
-     * node ask nobody. At first some are refused and repeated, so the new baseline begins one look later.
+     * Resets the baseline, as requests now go to other nodes and may take longer even without background work. At first
+     * some requests are refused and repeated, so the new baseline begins one measurement later.
      */
     private Step withOtherOwners(Step before, long now) {
         long owners = before.baselineNanos() == 0 ? owners() : before.owners();
@@ -193,12 +188,10 @@ public final class BackgroundThrottle {
     }
 
     /**
-     * Returns what heartbeats tell the other members: the share that this node's own requests allow. With few requests
-     * that is 1; while no node does background work it is {@link #BEGIN}.
-     *
-     * @return the values now
+     * Returns the share that heartbeats advertise: the one that this node's own requests allow. With few requests that
+     * is 1; while no node does background work it is {@link #BEGIN}.
      */
-    public Handshake.Background told() {
+    public Handshake.Background advertised() {
         long now = runtime.nanoTime();
         boolean isWorking = now - workedNanos < IDLE_NANOS;
         boolean isAnyWorking = isWorking;
@@ -216,7 +209,7 @@ public final class BackgroundThrottle {
                         Step.beginning(before.owners(), now, latencyHistogram.counted(), before.baselineNanos(), 0));
             } else if (isQuiet(now) && now - before.atNanos() >= PAUSE_STEP_NANOS) {
                 Step next = first(before, now);
-                // With too few requests the step goes on.
+                // With too few requests the step continues.
                 last.compareAndSet(before, next.p99Nanos() == 0 ? before : next);
             }
             return new Handshake.Background(BEGIN, false);
@@ -244,7 +237,7 @@ public final class BackgroundThrottle {
     private Step step(Step before, long now) {
         long[] counted = latencyHistogram.counted();
         long p99 = LatencyHistogram.p99(before.counted(), counted, FEW);
-        // Not more than twice the share that was really used: a member that limits it may stop doing so at any time.
+        // At most twice the share that was actually used: a member that limits it may stop doing so at any time.
         double most = Math.min(1, 2 * Math.min(before.share(), othersShare()));
         if (p99 == 0) {
             return new Step(before.owners(), now, now, counted, before.baselineNanos(), 0, most, 1, false);
@@ -275,7 +268,7 @@ public final class BackgroundThrottle {
     }
 
     /**
-     * Updates the baseline: it falls to a lower p99 in parts, and rises slowly towards a higher one, so it adapts to a
+     * Updates the baseline: it falls to a lower p99 gradually, and rises slowly towards a higher one, so it adapts to a
      * change of load.
      */
     private static long baselineNanos(Step before, long now, long p99Nanos, int learnt) {
@@ -292,11 +285,7 @@ public final class BackgroundThrottle {
         return baselineNanos == 0 ? latencyMaxNanos : Math.min(latencyMaxNanos, noticed);
     }
 
-    /**
-     * Returns the state after the last step, for metrics.
-     *
-     * @return the figures
-     */
+    /** Returns the state after the last step, for metrics. */
     public Figures figures() {
         Step step = last();
         return new Figures(Math.min(step.share(), othersShare()), step.p99Nanos(), step.baselineNanos());

@@ -5,7 +5,7 @@
  * 1/32 and changes after each step of 1,000 requests or 2 s:
  *
  * <pre>
- * up to 1 % of the requests are slow ──► share * 1.5, at most + 1/32; only * 1.1 near the share that was too much
+ * up to 1 % of the requests are slow ──► share * 1.5, at most + 1/32; only * 1.1 near the share that proved too high
  * more than 1 %, for the first time ───► unchanged: it may be chance, or a pause of the process
  * more than 1 %, once more ────────────► share / 2, at least 1/256
  * </pre>

@@ -39,8 +39,6 @@ public final class AntiEntropy implements PartitionListener {
     private final SortedSet<Integer> partitions = new TreeSet<>();
 
     /**
-     * Creates the anti-entropy of a lane.
-     *
      * @param limiter limits the rate of exchanges and of tree builds on the node
      * @param exchanges counts the exchanges that are running on the node
      */
@@ -66,7 +64,7 @@ public final class AntiEntropy implements PartitionListener {
     @Override
     public void gained(int partition) {
         partitions.add(partition);
-        // Its digests may have been deleted since it was lost.
+        // The digests may have been deleted since this node lost the partition.
         trees.forget(partition);
     }
 
@@ -76,12 +74,12 @@ public final class AntiEntropy implements PartitionListener {
         trees.forget(partition);
     }
 
-    /** Gives up all running exchanges. Call it just before the owners change. */
+    /** Aborts all running exchanges. Call it just before the owners change. */
     public void ownersChange() {
         scheduler.giveUpAll();
     }
 
-    /** Exchanges partitions with their new owners, and recovers those that this node has got. */
+    /** Exchanges partitions with their new owners, and recovers the partitions that this node has gained. */
     public void ownersChanged() {
         scheduler.schedule(partitions);
         recovery.begin(partitions);
@@ -95,7 +93,6 @@ public final class AntiEntropy implements PartitionListener {
     /**
      * Compares a partition with all its other owners at once, whether or not an exchange is due.
      *
-     * @param partition the partition's number
      * @param done called on this lane with the result for each owner
      */
     public void compareNow(int partition, Consumer<ExchangeResult> done) {
@@ -122,12 +119,10 @@ public final class AntiEntropy implements PartitionListener {
     }
 
     /**
-     * Returns whether an exchange of a partition is running that started before some time, and so may still send
-     * records as of then.
+     * Returns whether a running exchange of a partition started before the given time, and so may still send records
+     * from that time.
      *
-     * @param partition the partition's number
-     * @param beforeNanos the time
-     * @return true also for exchanges of a recovery
+     * @return true for the exchanges of a recovery too
      */
     public boolean isComparing(int partition, long beforeNanos) {
         return scheduler.isComparing(partition, beforeNanos);
@@ -140,7 +135,7 @@ public final class AntiEntropy implements PartitionListener {
         treeScheduler.close();
     }
 
-    /** Returns whether this node is about to copy a partition in ranges: nobody should send it record by record. */
+    /** Returns whether this node is about to copy a partition in ranges: no peer should send it record by record. */
     boolean awaitsRanges(int partition) {
         return recovery.source(partition) != null;
     }
@@ -167,7 +162,7 @@ public final class AntiEntropy implements PartitionListener {
         return services.owners().owns(any) && services.owners().owner(any, other) != null;
     }
 
-    /** Sums up those trees of a partition whose stores this node and another both own. */
+    /** Summarizes the trees of a partition whose stores this node and another both own. */
     PartitionSummary summary(Map<String, MerkleTree> trees, int partition, String other) {
         PartitionSummary summary = PartitionSummary.EMPTY;
         for (Map.Entry<String, MerkleTree> tree : trees.entrySet()) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a partition with another owner and repairs both replicas (Dynamo §4.7). Descends the Merkle trees from the
- * roots to the keys that differ, waits for writes on their way, then compares these records. The steps are listed in
- * the package's description.
+ * roots to the keys that differ, waits for writes in flight, then compares these records. The steps are listed in the
+ * package's description.
  */
 final class Exchange {
 
@@ -44,7 +44,7 @@ final class Exchange {
     private static final int LEAF_QUESTIONS_MAX = 8;
     private static final int PAGE = 256;
 
-    /** The most tree nodes that listeners are told of. */
+    /** The maximum number of tree nodes reported to listeners. */
     private static final int PATH_MAX = 256;
 
     private final AntiEntropy antiEntropy;
@@ -72,9 +72,9 @@ final class Exchange {
     enum Mode {
         /** Nothing. */
         COMPARE,
-        /** The other owner builds its trees anew before it compares them. */
+        /** The other owner rebuilds its trees before it compares them. */
         REBUILD,
-        /** If this node lacks most of a store, it copies that in ranges instead. */
+        /** If this node lacks most of a store, it copies the store in ranges instead. */
         COPY
     }
 
@@ -94,7 +94,7 @@ final class Exchange {
         this.calls = new ExchangeCalls(antiEntropy.requests, peer, this::giveUp);
     }
 
-    /** Returns whether this exchange may still send records of a partition as of some time. */
+    /** Returns whether this exchange may still send records of a partition from the given time. */
     boolean mayUse(int other, long beforeNanos) {
         return partition == other && startNanos - beforeNanos <= 0;
     }
@@ -141,7 +141,7 @@ final class Exchange {
         }
     }
 
-    /** Returns the stores of which this node has fewer records than it lacks in the partition. */
+    /** Returns the stores for which this node lacks most of the partition's records. */
     private List<String> mostlyLacking(List<TreeNode> roots) {
         return roots.stream()
                 .map(TreeNode::store)
@@ -183,7 +183,10 @@ final class Exchange {
         }
     }
 
-    /** Ends without a result, as the owners change or the other one fails. A copy is not repeated: it counts as far as it got. */
+    /**
+     * Ends without a result, because the owners change or the peer fails. A range copy is not repeated: its progress
+     * counts.
+     */
     void giveUp() {
         if (copy == null) {
             end(State.GIVEN_UP, 0);
@@ -299,7 +302,7 @@ final class Exchange {
         }
     }
 
-    /** Returns the last key that both pages cover; null if they cover all. */
+    /** Returns the last key that both pages cover; null if they cover all keys. */
     private static byte @Nullable [] horizon(PartitionTrees.Page one, PartitionTrees.Page other) {
         byte[] first = end(one);
         byte[] second = end(other);

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one exchange and repeats them until there is an answer. Gives up after three timeouts in a row.
+ * Sends the requests of one exchange and repeats them until they are answered. Gives up after three timeouts in a row.
  */
 final class ExchangeCalls {
 

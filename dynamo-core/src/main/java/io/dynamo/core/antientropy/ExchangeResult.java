@@ -6,12 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of comparing a partition with another owner.
  *
- * @param state how the exchange ended
  * @param hashes the number of digests sent
  * @param repaired the number of records repaired on one replica or both
  * @param isPeerRecovering whether the other owner has lost data and is recovering itself
- * @param here what this node had at the beginning
- * @param there what the other owner had at the beginning
+ * @param here the summary of this node's trees at the start
+ * @param there the summary of the other owner's trees at the start
  */
 public record ExchangeResult(
         State state,
@@ -22,7 +21,7 @@ public record ExchangeResult(
         PartitionSummary there) {
 
     /**
-     * Returns whether this node now has all versions that the other one had.
+     * Returns whether this node now has all versions that the other owner had.
      *
      * @return false if some may be missing
      */
@@ -31,12 +30,12 @@ public record ExchangeResult(
     }
 
     /**
-     * Returns whether the other owner has confirmed the partition: its count and Merkle root are those of this node.
+     * Returns whether the other owner has confirmed the partition: its count and Merkle root match this node's.
      *
-     * <p>While clients write, the roots may never be equal at one moment. Then its count must cover the records of the
-     * earlier exchange, and it must have acknowledged each record that differs now.
+     * <p>Under writes, the roots may never be equal at the same moment. The owner's count must then cover the records
+     * of the earlier exchange, and it must have acknowledged each record that differs now.
      *
-     * @param earlier the last exchange in which that owner took all records; null if there was none
+     * @param earlier the last exchange in which that owner accepted all records; null if there was none
      */
     boolean isConfirmed(@Nullable ExchangeResult earlier) {
         if (state == State.EQUAL) {
@@ -48,13 +47,13 @@ public record ExchangeResult(
                 && there.records() >= earlier.here.records();
     }
 
-    /** How it ended. */
+    /** How the exchange ended. */
     public enum State {
         /** The replicas were equal. */
         EQUAL,
         /** All records that differed were repaired on both nodes. */
         COMPLETE,
-        /** This node has all versions of the other one, which has not taken all of this node's. */
+        /** This node has all of the peer's versions, but the peer has not accepted all of this node's. */
         TAKEN,
         /** There were too many differences for one exchange, some records could not be compared, or ranges were copied. */
         PARTIAL,

@@ -85,7 +85,7 @@ final class ExchangeScheduler {
     }
 
     /**
-     * Returns the other owners of a partition, present and next ones. Leaves out members that were removed. None if this
+     * Returns the other owners of a partition, current and next. Leaves out members that were removed. None if this
      * node is not an owner.
      */
     List<Peer> others(int partition) {
@@ -96,7 +96,7 @@ final class ExchangeScheduler {
                 : List.of();
     }
 
-    /** Returns whether this node is a present or next owner of a partition. */
+    /** Returns whether this node is a current or next owner of a partition. */
     boolean isOwner(int partition) {
         return allOwners(partition).stream().anyMatch(Peer::isSelf);
     }
@@ -111,12 +111,12 @@ final class ExchangeScheduler {
         return owners;
     }
 
-    /** Gives up all running exchanges, as the owners are about to change. */
+    /** Aborts all running exchanges, as the owners are about to change. */
     void giveUpAll() {
         List.copyOf(running).forEach(Exchange::giveUp);
     }
 
-    /** Exchanges these partitions from now on, and no others. A pair of owners that stays keeps its time. */
+    /** Exchanges these partitions from now on, and no others. An unchanged pair of owners keeps its schedule. */
     void schedule(Collection<Integer> partitions) {
         Timetable before = timetable;
         timetable = new Timetable();
@@ -124,13 +124,15 @@ final class ExchangeScheduler {
         startNext();
     }
 
-    /** Compares a partition with one owner without waiting for writes on their way: it is known to differ. */
+    /**
+     * Compares a partition with one owner without waiting for writes in flight, as the partition is known to differ.
+     */
     void compareAtOnce(int partition, Peer peer, Mode mode, Consumer<ExchangeResult> done) {
         requested.add(new Request(partition, peer, 0, mode, done));
         startNext();
     }
 
-    /** Returns whether an exchange of a partition is running that started before some time. */
+    /** Returns whether a running exchange of a partition started before the given time. */
     boolean isComparing(int partition, long beforeNanos) {
         return running.stream().anyMatch(exchange -> exchange.mayUse(partition, beforeNanos));
     }
@@ -187,7 +189,7 @@ final class ExchangeScheduler {
         Exchange[] exchange = new Exchange[1];
         exchange[0] = new Exchange(antiEntropy, what.partition(), what.peer(), what.settleNanos(), result -> {
             ended(exchange[0]);
-            tell(what, exchange[0], result);
+            emit(what, exchange[0], result);
             what.done().accept(result);
             startNextLater();
         });
@@ -195,13 +197,13 @@ final class ExchangeScheduler {
         exchange[0].start(what.mode());
     }
 
-    private void tell(Request what, Exchange exchange, ExchangeResult result) {
+    private void emit(Request what, Exchange exchange, ExchangeResult result) {
         if (result.state() == State.BUSY || result.state() == State.GIVEN_UP) {
             services.stats().notCompared(result.hashes(), result.state() == State.GIVEN_UP);
             return;
         }
         services.events()
-                .tell(
+                .emit(
                         ReplicasCompared.class,
                         (node, at) -> new ReplicasCompared(
                                 node,

@@ -46,12 +46,7 @@ final class MerkleTreeBuild {
         this.next = start;
     }
 
-    /**
-     * Processes the next digests.
-     *
-     * @param entriesMax the maximum number of digests
-     * @return whether the build is done
-     */
+    /** Processes the next digests. */
     boolean slice(int entriesMax) {
         int looked = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, next, end)) {

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * Recovers the partitions of one lane after the node has lost data: compares each with all its other owners until every
  * exchange has succeeded. An owner that cannot be reached delays only its own partitions.
  *
- * <p>A partition that moves is first copied in ranges from one present owner. Then it is compared in the same way, and each
- * owner must confirm it to each other one (Dynamo §4.9). The change does not go on before that, so no former
- * owner deletes what a next one lacks.
+ * <p>A partition that moves is first copied in ranges from one current owner. Then it is compared in the same way, and
+ * every owner must confirm it to every other (Dynamo §4.9). The change waits for that, so no former owner deletes data
+ * that a next owner lacks.
  *
  * <p>Confined to the lane, except {@link #waitingFor}.
  */
@@ -34,7 +34,7 @@ final class PartitionRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRecovery.class);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** After so many exchanges without a confirmation, a tree of either owner may stem from damaged digests. */
+    /** After this many exchanges without a confirmation, a tree of either owner may be built from damaged digests. */
     private static final int ATTEMPTS_BEFORE_REBUILD = 3;
 
     private static final int ATTEMPTS_BEFORE_WARNING = 3;
@@ -44,17 +44,17 @@ final class PartitionRecovery {
     private final RecoveryState recovery;
     // The owners with which each partition must still be compared.
     private final Map<Integer, List<Peer>> open = new TreeMap<>();
-    // How often each owner occurs in them, by id.
+    // The number of partitions that wait for each owner, by id.
     private final Map<String, Integer> openByOwner = new TreeMap<>();
-    // The owners with which it was compared, and on which data directories they were.
+    // The owners with which each partition was compared, and their data directories at that time.
     private final Map<Integer, List<Compared>> done = new TreeMap<>();
-    // The owners that have still to confirm a partition, by id.
+    // The owners that still have to confirm a partition, by id.
     private final Map<Integer, Map<String, Unconfirmed>> unconfirmed = new TreeMap<>();
-    // Moving partitions of which this node may lack whole stores, until it has asked a present owner for them.
+    // Moving partitions of which this node may lack whole stores, until it has asked a current owner for them.
     private final SortedSet<Integer> uncopied = new TreeSet<>();
     // Counts restarts of the recovery. Earlier exchanges do not count then: records may have been deleted since.
     private int restarts;
-    // Partitions of which another owner had kept its data.
+    // Partitions for which another owner still had its data.
     private final SortedSet<Integer> kept = new TreeSet<>();
     private final List<Integer> lost = new ArrayList<>();
     private final Deque<Integer> round = new ArrayDeque<>();
@@ -80,7 +80,7 @@ final class PartitionRecovery {
         // Incomplete exchanges that have repaired nothing.
         int inVain;
 
-        /** Returns whether both owners should build their trees anew, and then counts from zero. */
+        /** Returns whether both owners should rebuild their trees, and if so resets the count. */
         boolean takeRebuild() {
             boolean isDue = count >= ATTEMPTS_BEFORE_REBUILD;
             if (isDue) {
@@ -96,7 +96,7 @@ final class PartitionRecovery {
         this.recovery = antiEntropy.services.recovery();
     }
 
-    /** Starts, or starts again, the recovery of those partitions of this node that are incomplete. */
+    /** Starts or restarts the recovery of this node's incomplete partitions. */
     void begin(Collection<Integer> partitions) {
         boolean isIdle = open.isEmpty();
         restarts++;
@@ -107,7 +107,7 @@ final class PartitionRecovery {
         hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
-                // What is on disk counts.
+                // The state on disk decides.
                 antiEntropy.trees.forget(partition);
                 open.put(partition, new ArrayList<>());
                 scheduler.others(partition).forEach(peer -> await(partition, peer));
@@ -260,7 +260,7 @@ final class PartitionRecovery {
                 && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "node {}: the change waits, as some records of partition {} cannot be exchanged with {}; see the"
+                    "node {}: the change is blocked: some records of partition {} cannot be exchanged with {}; see the"
                             + " logs of both",
                     antiEntropy.services.self().id(),
                     partition,
@@ -280,7 +280,7 @@ final class PartitionRecovery {
                 .computeIfAbsent(peer.id(), ignored -> new Unconfirmed());
     }
 
-    /** Asks again right after the records were copied; if that does not do, in the next round. */
+    /** Asks again right after the records were copied; if that fails, asks in the next round. */
     private void awaitConfirmation(int partition, Peer peer, ExchangeResult result) {
         if (result.state() == ExchangeResult.State.TAKEN) {
             return;
@@ -293,7 +293,7 @@ final class PartitionRecovery {
         if (++attempts.count == ATTEMPTS_BEFORE_REBUILD && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "node {}: the change waits, as {} does not confirm partition {}: it has {}, this node {}",
+                    "node {}: the change is blocked: {} does not confirm partition {}: it has {}, this node {}",
                     antiEntropy.services.self().id(),
                     peer.id(),
                     partition,
@@ -328,7 +328,7 @@ final class PartitionRecovery {
 
     private void endRound() {
         if (open.isEmpty()) {
-            tellDataLoss();
+            reportDataLoss();
         } else {
             antiEntropy.lane.schedule(ROUND_NANOS, () -> {
                 if (!isClosed) {
@@ -338,7 +338,7 @@ final class PartitionRecovery {
         }
     }
 
-    private void tellDataLoss() {
+    private void reportDataLoss() {
         if (!lost.isEmpty()) {
             antiEntropy.services.stats().lost(antiEntropy.services.self().id(), lost);
             lost.clear();

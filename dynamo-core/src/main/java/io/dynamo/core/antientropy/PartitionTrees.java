@@ -49,8 +49,7 @@ public final class PartitionTrees implements CommitParticipant {
     /**
      * Creates the trees of a lane; each is built when it is needed.
      *
-     * @param engine has the digests
-     * @param isStaged tells which records are not in the engine yet
+     * @param isStaged true for records that are not in the engine yet
      */
     public PartitionTrees(StorageEngine engine, Predicate<StoredKey> isStaged) {
         this.engine = engine;
@@ -103,8 +102,8 @@ public final class PartitionTrees implements CommitParticipant {
     }
 
     /**
-     * Returns whether {@link #build} has work to do. That may be so although trees are ready, if they are too coarse or
-     * too fine.
+     * Returns whether {@link #build} has work to do. Trees that are ready need rebuilding if they are too coarse or too
+     * fine.
      */
     public boolean isToBeBuilt(int partition) {
         Partition known = partitions.get(partition);
@@ -114,9 +113,6 @@ public final class PartitionTrees implements CommitParticipant {
     /**
      * Builds the trees of a partition in slices. Trees that are ready stay in use until the new ones are done.
      *
-     * @param number the partition
-     * @param entriesMax the maximum number of digests to read
-     * @return whether the build is done
      * @throws StorageException if the storage cannot be read
      */
     public boolean build(int number, int entriesMax) {
@@ -166,11 +162,7 @@ public final class PartitionTrees implements CommitParticipant {
     /**
      * Lists the records below a node of a tree, in the order of their tree positions.
      *
-     * @param store the store
-     * @param partition the partition
-     * @param treeNodeId the node
      * @param after {@link Leaf#place} of the last record seen; empty to begin
-     * @param limit the maximum number of records
      * @throws StorageException if the storage cannot be read
      */
     public Page page(String store, int partition, TreeNodeId treeNodeId, byte[] after, int limit) {
@@ -194,9 +186,8 @@ public final class PartitionTrees implements CommitParticipant {
 
     /**
      * Corrects a stored digest that does not match its record, for example after a disk error. Otherwise the partition
-     * would differ from its replicas for ever.
+     * would differ from its replicas forever.
      *
-     * @param key the key
      * @param durable the record on disk
      * @throws StorageException if the digest cannot be read
      */

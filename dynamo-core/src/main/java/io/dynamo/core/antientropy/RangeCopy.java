@@ -14,7 +14,8 @@ import java.util.List;
  * Copies stores of a partition from another owner, one range of records after the other (Dynamo §4.9, §6.2). Each range
  * is merged in one commit before the next one is requested.
  *
- * <p>It promises nothing: one owner may be behind, and a copy may break off (traps T28). Exchanges with all owners follow.
+ * <p>Guarantees nothing: the source may be behind, and a copy may be interrupted (traps T28). Exchanges with all owners
+ * follow.
  */
 final class RangeCopy {
 

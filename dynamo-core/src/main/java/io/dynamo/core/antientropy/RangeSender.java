@@ -19,10 +19,10 @@ import java.util.Objects;
  */
 final class RangeSender {
 
-    /** The most records of a range: the lanes of both nodes do nothing else meanwhile. */
+    /** The maximum number of records in a range: the lanes of both nodes do nothing else meanwhile. */
     static final int RECORDS_MAX = 256;
 
-    /** The most bytes of a range. A larger record is sent alone. */
+    /** The maximum number of bytes in a range. A larger record is sent alone. */
     static final int BYTES_MAX = 256 << 10;
 
     private final AntiEntropy antiEntropy;

@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the records that differ between two owners, a few at a time: first their causality, then it sends only what
- * one of them lacks. Each record is compared once per exchange, whatever the result.
+ * Compares the records that differ between two owners, a few at a time: compares their causality first, then sends only
+ * the versions that one side lacks. Each record is compared once per exchange, whatever the result.
  */
 final class RecordSync {
 

@@ -57,9 +57,9 @@ final class Timetable {
     }
 
     /**
-     * Returns the pair that is due longest and can compare now; null if there is none.
+     * Returns the pair that has been due longest and can compare now; null if there is none.
      *
-     * @param delayNanos postpones the earlier pairs, which cannot; positive
+     * @param delayNanos how long to postpone earlier pairs that cannot compare; positive
      */
     @Nullable
     Pair due(long nowNanos, Predicate<Pair> canCompare, long delayNanos) {

@@ -47,14 +47,14 @@ final class TreeRequestHandler {
 
     private CompareTreesResponse compared(Peer from, CompareTreesRequest request) {
         if (request.format() != Digest.FORMAT) {
-            return told(request, State.OTHER_FORMAT, List.of(), PartitionSummary.EMPTY);
+            return response(request, State.OTHER_FORMAT, List.of(), PartitionSummary.EMPTY);
         }
         if (request.rebuild()) {
             antiEntropy.trees.forget(request.partition());
         }
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(request.partition());
         if (own == null || antiEntropy.awaitsRanges(request.partition())) {
-            return told(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);
+            return response(request, State.BUILDING, List.of(), PartitionSummary.EMPTY);
         }
         Map<String, Digest> theirs = new TreeMap<>();
         own.keySet().forEach(store -> theirs.put(store, Digest.NONE));
@@ -67,10 +67,10 @@ final class TreeRequestHandler {
                 differing.add(node(store, tree, TreeNodeId.ROOT));
             }
         });
-        return told(request, State.READY, differing, antiEntropy.summary(own, request.partition(), from.id()));
+        return response(request, State.READY, differing, antiEntropy.summary(own, request.partition(), from.id()));
     }
 
-    private CompareTreesResponse told(
+    private CompareTreesResponse response(
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
         // The empty name stands for all stores that the configuration does not name.
         boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
@@ -134,8 +134,8 @@ final class TreeRequestHandler {
                 return;
             }
             boolean wanted = lacks(set, request.known());
-            VersionSet told = lacks(request.known(), set) ? set : VersionSet.EMPTY;
-            caller.reply(new CompareRecordResponse(told, wanted));
+            VersionSet missing = lacks(request.known(), set) ? set : VersionSet.EMPTY;
+            caller.reply(new CompareRecordResponse(missing, wanted));
         });
     }
 

@@ -12,15 +12,16 @@
  *   ▼
  * keys below them, in pages
  *   ▼
- * (wait 2 s: writes on their way look like differences)
+ * (wait 2 s: writes in flight look like differences)
  *   ▼
  * records ── each side sends what the other lacks ──► COMPLETE
  *     └── too many, or some failed ──► PARTIAL or TAKEN, again after 1 s
  * </pre>
  *
  * <p>Three requests without an answer, or a refusal, end it as GIVEN_UP. {@code PartitionRecovery} repeats exchanges to
- * restore the data of a node that has lost its disk, or runs on an old copy of it. A new owner of a partition begins with
- * one that copies whole ranges of records after the roots ({@code RangeCopy}), and is BUSY for the others until then.
+ * restore the data of a node that has lost its disk, or runs on an old copy of it. A new owner of a partition begins
+ * with an exchange that copies whole ranges of records after the roots ({@code RangeCopy}), and is BUSY for the others
+ * until then.
  *
  * <p>Start with {@link io.dynamo.core.antientropy.AntiEntropy}. May use {@code admission}, {@code peer}, {@code
  * replica}, {@code tombstone}, and the packages below them. Confined to lanes.

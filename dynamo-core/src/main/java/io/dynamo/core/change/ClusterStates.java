@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings each new cluster state into use on this node, and leads changes of members to their end. See
- * {@link ClusterState} for the phases.
+ * Installs each new cluster state on this node, and drives membership changes to completion. See {@link ClusterState}
+ * for the phases.
  *
- * <p>Confined to the control lane, except {@link #present} and {@link #proposer}.
+ * <p>Confined to the control lane, except {@link #current} and {@link #proposer}.
  */
 public final class ClusterStates {
 
@@ -52,10 +52,10 @@ public final class ClusterStates {
     private final Proposer proposer;
     private final JoinRequestHandler joins;
     private final boolean wasRemoved;
-    private volatile ClusterState present;
+    private volatile ClusterState current;
     private ClusterState latest;
     private BooleanSupplier isCatchingUp = () -> true;
-    // A state is being brought into use; the next one waits.
+    // A state is being installed; the next one waits.
     private boolean isBusy;
     private boolean hasWarned;
 
@@ -76,8 +76,8 @@ public final class ClusterStates {
         this.proposer = new Proposer(services, this);
         this.joins = new JoinRequestHandler(services, all, this);
         this.wasRemoved = meta.contains(MetaKey.REMOVED);
-        this.present = withStores(stored);
-        this.latest = present;
+        this.current = withStores(stored);
+        this.latest = current;
     }
 
     /** Adds the configured N of each store to a state, as this node may compute its successor. */
@@ -88,8 +88,8 @@ public final class ClusterStates {
     }
 
     /** Returns the state that this node uses. */
-    public ClusterState present() {
-        return present;
+    public ClusterState current() {
+        return current;
     }
 
     /**
@@ -103,16 +103,18 @@ public final class ClusterStates {
                 .findFirst()
                 .orElseThrow()
                 .address();
-        Member known = present.member(id);
+        Member known = current.member(id);
         return known != null && configured.isLoopback() && !known.address().isLoopback() ? known.address() : configured;
     }
 
-    /** Returns whether no partition moves, and all members that are up know that, after a change with some number. */
+    /**
+     * Returns whether no partition moves, after the change with the given number, and all members that are up know it.
+     */
     public boolean hasSettledSince(long number) {
-        ClusterState state = present;
+        ClusterState state = current;
         return state.number() >= number
                 && state.phase() == Phase.STABLE
-                && state.present().stream()
+                && state.currentIds().stream()
                         .map(links::get)
                         .allMatch(link -> link != null
                                 && (link.isSelf() || !link.isLinked() || link.clusterState() >= state.number()));
@@ -125,7 +127,7 @@ public final class ClusterStates {
 
     /** Returns the number of the state that this node uses. */
     public long number() {
-        return present.number();
+        return current.number();
     }
 
     Paxos paxos() {
@@ -141,26 +143,26 @@ public final class ClusterStates {
         return state == latest && !paxos.isRunning();
     }
 
-    /** Starts to lead changes; {@code catchingUp} tells whether this node has data to recover or to hand off. */
+    /** Starts to lead changes; {@code catchingUp} says whether this node has data to recover or to hand off. */
     public void start(BooleanSupplier catchingUp) {
         isCatchingUp = catchingUp;
         if (wasRemoved) {
             removed();
             return;
         }
-        if (present.number() > 0) {
+        if (current.number() > 0) {
             isBusy = true;
-            copy(present);
-            settle(present.phase() == Phase.STABLE);
+            copy(current);
+            settle(current.phase() == Phase.STABLE);
         }
     }
 
-    /** Tells a node the state of this one. */
-    public void tell(PeerLink link) {
-        tell(link, latest);
+    /** Sends this node's state to another node. */
+    public void sendTo(PeerLink link) {
+        sendTo(link, latest);
     }
 
-    private void tell(PeerLink link, ClusterState state) {
+    private void sendTo(PeerLink link, ClusterState state) {
         link.sendUnlinked(JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 
@@ -173,17 +175,17 @@ public final class ClusterStates {
             learn(from, state);
         } else if (message instanceof Ballot ballot) {
             if (link != null) {
-                paxos.onBallot(ballot, present, link::send);
+                paxos.onBallot(ballot, current, link::send);
             }
         } else if (message instanceof BallotResponse response) {
-            paxos.onResponse(from, response, present);
+            paxos.onResponse(from, response, current);
         } else {
             return false;
         }
         return true;
     }
 
-    /** Follows the state of another node, or answers if this node knows a later one. */
+    /** Adopts the state of another node, or answers if this node knows a later one. */
     private void learn(String from, ClusterStateMessage message) {
         PeerLink link = links.get(from);
         boolean isOwnCluster =
@@ -197,10 +199,10 @@ public final class ClusterStates {
                 return;
             }
             ClusterState state = ClusterStateCodec.decode(message.state());
-            if (!present.isRelated(state)) {
+            if (!current.isRelated(state)) {
                 warnOfOtherCluster(link, state);
             } else if (isAfter(latest, state)) {
-                tell(link);
+                sendTo(link);
             } else {
                 follow(state, from);
             }
@@ -209,7 +211,7 @@ public final class ClusterStates {
         }
     }
 
-    /** As for a node that wants to join, the certificate of a client is not enough. */
+    /** As with a joining node, a client certificate is not enough. */
     private void learnFromStranger(String from, ClusterStateMessage message) {
         NodeSettings.Cluster cluster = services.settings().cluster();
         boolean needsSecret = all.transport().isAuthenticated() && !cluster.hasOwnSecret();
@@ -231,16 +233,21 @@ public final class ClusterStates {
         }
     }
 
-    private void follow(ClusterState state, String toldBy) {
+    private void follow(ClusterState state, String learnedFrom) {
         if (isAfter(state, latest)) {
             latest = withStores(state);
             services.events()
-                    .tell(ClusterChanged.class, (node, at) -> new ClusterChanged(node, at, state.number(), toldBy));
+                    .emit(
+                            ClusterChanged.class,
+                            (node, at) -> new ClusterChanged(node, at, state.number(), learnedFrom));
             bringIntoUse();
         }
     }
 
-    /** Two states with one number exist only if a voter has forgotten its vote with its disk: then one rule settles it. */
+    /**
+     * Two states with one number exist only if a voter has forgotten its vote with its disk: a fixed rule then breaks
+     * the tie.
+     */
     static boolean isAfter(ClusterState state, ClusterState other) {
         return state.number() > other.number()
                 || state.number() == other.number()
@@ -249,33 +256,36 @@ public final class ClusterStates {
 
     /** Runs every 200 ms. */
     public void round() {
-        paxos.again(present);
+        paxos.again(current);
         bringIntoUse();
         lead();
         finishVote();
-        tellFounder();
+        sendToFounder();
     }
 
-    /** An accepted successor cannot be taken back. Left alone, it would take effect with the next change, maybe weeks later. */
+    /**
+     * An accepted successor cannot be withdrawn. Left alone, it would take effect with the next change, maybe weeks
+     * later.
+     */
     private void finishVote() {
-        ClusterState abandoned = latest == present ? paxos.abandoned(present) : null;
+        ClusterState abandoned = latest == current ? paxos.abandoned(current) : null;
         if (abandoned != null) {
-            propose(present, abandoned);
+            propose(current, abandoned);
         }
     }
 
     /**
-     * Tells the first member of the cluster where it belongs while it does not answer. It needs no seeds, and so would begin
-     * another cluster if it lost its disk.
+     * Sends the cluster state to the first member while that member does not answer. It has no seeds, so it would start
+     * a new cluster if it lost its disk.
      */
-    private void tellFounder() {
-        ClusterState state = present;
+    private void sendToFounder() {
+        ClusterState state = current;
         if (state.number() > 0 && isLeader(state)) {
             state.members().stream()
                     .filter(member -> member.standing() != Standing.REMOVED && state.beganWith(member.id()))
                     .map(member -> links.get(member.id()))
                     .filter(link -> link != null && !link.isLinked())
-                    .forEach(this::tell);
+                    .forEach(this::sendTo);
         }
     }
 
@@ -285,17 +295,20 @@ public final class ClusterStates {
     }
 
     /**
-     * Lets a node that is alone return to a cluster, if it was the first member of that: then it has lost its disk. It copies
-     * its data from the others, once one of them has told it so, and hands off what it has accepted alone.
+     * Rejoins a cluster of which this lone node was the first member, which means that it has lost its disk. Once a
+     * member has sent it the state, it copies its data from the others and hands off the writes that it accepted alone.
      */
-    private void returnTo(ClusterState state, String toldBy) {
+    private void returnTo(ClusterState state, String learnedFrom) {
         String self = services.id();
-        // Stored first: it must never pass for an owner that has its data.
+        // Stored first: this node must never pass for an owner that has its data.
         if (state.beganWith(self) && services.recovery().markUnknown()) {
             Runnable rejoin = () -> {
                 if (isAlone()) {
-                    LOG.warn("node {}: has lost its data and has no seeds: returns to its cluster, {}", self, state);
-                    follow(state, toldBy);
+                    LOG.warn(
+                            "node {}: data directory is empty and no seeds are set; rejoining the former cluster, {}",
+                            self,
+                            state);
+                    follow(state, learnedFrom);
                 }
             };
             // If the write fails, the leader's next message starts it again.
@@ -304,23 +317,23 @@ public final class ClusterStates {
     }
 
     private void bringIntoUse() {
-        if (isBusy || latest == present) {
+        if (isBusy || latest == current) {
             return;
         }
         String id = services.id();
-        if (!latest.present().contains(id)) {
+        if (!latest.currentIds().contains(id)) {
             removed();
-            // After a restart it may find nobody who tells it again.
+            // After a restart, no member may be left to send the state again.
             meta.sync(MetaKey.REMOVED.put(new byte[0]), () -> {}, failure -> isBusy = false);
             return;
         }
         ClusterState next = latest;
-        BitSet before = services.ownedIn(present);
+        BitSet before = services.ownedIn(current);
         BitSet gained = services.ownedIn(next);
         gained.andNot(before);
         BitSet both = (BitSet) before.clone();
         both.or(gained);
-        // Nobody may ask this node for a partition before it knows that it has to copy it.
+        // This node must know that it has to copy a partition before any peer asks for it.
         if (!services.recovery().ownersChange(both, gained)) {
             return;
         }
@@ -337,7 +350,7 @@ public final class ClusterStates {
         lanes.follow(table, () -> services.control().execute(() -> use(next, table)));
     }
 
-    /** Stops this node for good: it follows no later state. */
+    /** Stops this node for good: it adopts no later state. */
     private void removed() {
         isBusy = true;
         services.stopReason().set(ClusterState.removed(services.id()));
@@ -345,19 +358,19 @@ public final class ClusterStates {
 
     private void use(ClusterState next, MembershipRoutingTable table) {
         String id = services.id();
-        boolean hasMoved = present.phase() != Phase.STABLE || next.number() > present.number() + 1;
+        boolean hasMoved = current.phase() != Phase.STABLE || next.number() > current.number() + 1;
         all.use(table);
         copy(next);
-        present = next;
+        current = next;
         LOG.info("node {}: {}", id, next);
         lanes.own(services.ownedIn(next));
         settle(next.phase() == Phase.STABLE && hasMoved);
     }
 
     /**
-     * Notes what this node has to copy. All owners of a partition that moves compare it with each other, whatever they have:
-     * one that stays may get the keys of a store with a smaller N, or lack writes that only a former owner has; and another
-     * one may have missed an earlier change.
+     * Records the partitions that this node has to copy. All owners of a moving partition compare it with each other,
+     * whatever data they have. An owner that stays may gain the keys of a store with a smaller N, or lack writes that
+     * only a former owner has. Another may have missed an earlier change.
      */
     private void copy(ClusterState state) {
         BitSet owned = services.ownedIn(state);
@@ -371,16 +384,18 @@ public final class ClusterStates {
         services.recovery().ownersChange(owned, moving);
     }
 
-    /** Copies partitions that this node has got, and deletes those that it has lost, unless that is done. */
+    /**
+     * Copies partitions that this node has gained, and deletes the ones that it has lost, unless that is already done.
+     */
     private void settle(boolean isAtRest) {
-        long number = present.number();
+        long number = current.number();
         boolean drops = isAtRest && !isClean(number);
         lanes.settle(
                 drops,
                 () -> services.control().execute(() -> {
                     isBusy = false;
                     if (drops) {
-                        // If this is lost, the next start looks once more.
+                        // If this write is lost, the next start checks again.
                         meta.buffer(StoredClusterState.clean(number), failure -> {});
                     }
                 }));
@@ -390,14 +405,14 @@ public final class ClusterStates {
         try {
             return StoredClusterState.isClean(meta, number);
         } catch (StorageException e) {
-            // To look once more does no harm.
+            // Checking again does no harm.
             return false;
         }
     }
 
     /** Proposes new addresses, and the next phase when all members have done their part; one member does it for all. */
     private void lead() {
-        ClusterState state = present;
+        ClusterState state = current;
         if (isBusy || !mayPropose(state) || !isLeader(state)) {
             return;
         }
@@ -412,7 +427,7 @@ public final class ClusterStates {
         if (state.phase() == Phase.STABLE) {
             return;
         }
-        for (String id : state.present()) {
+        for (String id : state.currentIds()) {
             PeerLink link = links.get(id);
             boolean isDone = link != null
                     && (link.isSelf()
@@ -433,7 +448,7 @@ public final class ClusterStates {
         var unused = proposer.changeAtOnce(now -> now == state ? now.advance() : now)
                 .whenComplete((next, failure) -> {
                     if (failure != null && !(failure instanceof IllegalStateException)) {
-                        LOG.error("node {}: cannot go on from {}", services.id(), state, failure);
+                        LOG.error("node {}: cannot advance from {}", services.id(), state, failure);
                     }
                 });
     }
@@ -453,15 +468,16 @@ public final class ClusterStates {
     }
 
     /**
-     * Tells a chosen state to all members at once. Those that miss it learn it by gossip. If this node is no member of it, it
-     * stops only when another one says so: the others may have missed it, and wait for this node.
+     * Sends a chosen state to all members at once; a member that misses it learns it by gossip. If the state removes
+     * this node, it stops only when a peer confirms that, as the others may have missed the state and be waiting for
+     * this node.
      */
     void chosen(@Nullable ClusterState state) {
         if (state != null) {
-            if (state.present().contains(services.id())) {
+            if (state.currentIds().contains(services.id())) {
                 follow(state, "");
             }
-            links.values().stream().filter(link -> !link.isSelf()).forEach(link -> tell(link, state));
+            links.values().stream().filter(link -> !link.isSelf()).forEach(link -> sendTo(link, state));
         }
     }
 }

@@ -9,8 +9,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Proves that a node which wants to join, and the member that answers, know the secret of the cluster. A trusted
- * certificate is not enough, as clients have one, too. Pure.
+ * Proves that a joining node, and the member that answers, know the secret of the cluster. A trusted certificate is not
+ * enough, as clients have one, too. Pure.
  */
 final class JoinProof {
 
@@ -37,13 +37,15 @@ final class JoinProof {
         return MessageDigest.isEqual(of(cluster, node), proof);
     }
 
-    /** Returns the message that tells a cluster state. A node that joins believes only those who know the secret. */
+    /**
+     * Returns the signed message that carries a cluster state. A joining node trusts only members that know the secret.
+     */
     static ClusterStateMessage signed(Cluster cluster, byte[] state) {
         return new ClusterStateMessage(cluster.name(), state, "", of(cluster, state));
     }
 
-    static boolean isSigned(Cluster cluster, ClusterStateMessage told) {
-        return MessageDigest.isEqual(of(cluster, told.state()), told.proof());
+    static boolean isSigned(Cluster cluster, ClusterStateMessage message) {
+        return MessageDigest.isEqual(of(cluster, message.state()), message.proof());
     }
 
     private static byte[] bytes(String text) {

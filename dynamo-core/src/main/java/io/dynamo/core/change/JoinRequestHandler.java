@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes nodes into the cluster. The request may be repeated: a node that is a member by now gets the cluster state.
+ * Admits nodes to the cluster. The request may be repeated: a node that is already a member gets the cluster state.
  * Confined to the control lane.
  */
 final class JoinRequestHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequestHandler.class);
 
-    /** Strangers choose the address of the answer, and could fill the log or open connections without end. */
+    /** Unknown senders choose the reply address, and could fill the log or open connections without limit. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeServices services;
@@ -49,9 +49,9 @@ final class JoinRequestHandler {
 
     void answer(String from, JoinRequest request) {
         NodeSettings.Cluster cluster = services.settings().cluster();
-        List<String> differences = SharedSettings.differences(agreed, request.settings(), states.present());
-        Member known = states.present().member(from);
-        boolean isMember = known != null && isIn(states.present(), from);
+        List<String> differences = SharedSettings.differences(agreed, request.settings(), states.current());
+        Member known = states.current().member(from);
+        boolean isMember = known != null && isIn(states.current(), from);
         if (!request.cluster().equals(cluster.name())) {
             refuse(request.address(), "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there");
         } else if (!isMember && links.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
@@ -67,9 +67,9 @@ final class JoinRequestHandler {
             refuse(
                     request.address(),
                     "node " + services.id() + " is known as " + own() + ", and this one as " + request.address()
-                            + ": a loopback address is good only if all nodes have one");
+                            + ": a loopback address works only if all nodes have one");
         } else if (known != null && isMember && known.address().equals(request.address())) {
-            tell(request.address(), states.present());
+            sendState(request.address(), states.current());
         } else if (isMember) {
             moved(from, request.address());
         } else {
@@ -86,7 +86,7 @@ final class JoinRequestHandler {
     }
 
     private Address own() {
-        Member self = states.present().member(services.id());
+        Member self = states.current().member(services.id());
         return self == null ? new Address("unknown", 0) : self.address();
     }
 
@@ -95,7 +95,7 @@ final class JoinRequestHandler {
         return member != null && member.standing() != Standing.REMOVED && !member.isExpected();
     }
 
-    /** Notes another address of a member that has lost its disk, unless a node with its id runs at the known one. */
+    /** Records a new address for a member that has lost its disk, unless a node with its id runs at the known one. */
     private void moved(String member, Address address) {
         PeerLink link = links.byId().get(member);
         if (link == null || !link.isLinked()) {
@@ -121,15 +121,15 @@ final class JoinRequestHandler {
         var unused = change.whenComplete((state, failure) -> {
             if (failure == null) {
                 // At once: writes wait for it from now on.
-                tell(to, state);
+                sendState(to, state);
             } else if (failure instanceof IllegalArgumentException) {
                 refuse(to, String.valueOf(failure.getMessage()));
             }
-            // Otherwise the node asks again, this one or another.
+            // Otherwise the joining node asks again, here or at another seed.
         });
     }
 
-    private void tell(Address to, ClusterState state) {
+    private void sendState(Address to, ClusterState state) {
         send(to, JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 

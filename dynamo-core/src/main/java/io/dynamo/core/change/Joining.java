@@ -19,9 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks the configured seeds for a place in the cluster, one after the other, until one answers. Thread: any.
- */
+/** Asks the configured seeds in turn to admit this node, until one answers. Thread: any. */
 public final class Joining implements Transport.Receiver {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -35,13 +33,9 @@ public final class Joining implements Transport.Receiver {
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
 
     /**
-     * Prepares the request.
-     *
-     * @param runtime the timers
      * @param settings the settings, with at least one seed
      * @param transport the transport, which must pass frames to this object
      * @param address the address at which others reach this node
-     * @param directory the id of its data directory
      */
     public Joining(NodeRuntime runtime, NodeSettings settings, Transport transport, Address address, byte[] directory) {
         this.runtime = runtime;
@@ -60,9 +54,9 @@ public final class Joining implements Transport.Receiver {
     }
 
     /**
-     * Starts to ask.
+     * Starts asking.
      *
-     * @return the state in which this node is a member; fails with a {@link UnavailableException} if it is refused
+     * @return the state in which this node is a member; fails with an {@link UnavailableException} if it is refused
      */
     public CompletableFuture<ClusterState> start() {
         ask(0);
@@ -91,7 +85,7 @@ public final class Joining implements Transport.Receiver {
         }
         if (JoinProof.isSigned(settings.cluster(), answer)) {
             ClusterState state = ClusterStateCodec.decode(answer.state());
-            if (state.present().contains(settings.nodeId())) {
+            if (state.currentIds().contains(settings.nodeId())) {
                 joined.complete(state);
             }
         }
@@ -105,7 +99,7 @@ public final class Joining implements Transport.Receiver {
         try {
             return MessageFrame.open(frame).message() instanceof ClusterStateMessage answer ? answer : null;
         } catch (IllegalArgumentException e) {
-            // Anybody may send anything.
+            // The sender is not trusted.
             return null;
         }
     }

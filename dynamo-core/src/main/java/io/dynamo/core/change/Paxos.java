@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * proposer                                     voter
- *   Ballot(round) ─────────────────────────────► promises to refuse lower rounds, and tells what it has accepted
+ *   Ballot(round) ─────────────────────────────► promises to refuse lower rounds, and reports what it has accepted
  *   majority: takes the successor that was accepted in the highest round, or its own
  *   Ballot(round, successor) ──────────────────► accepts it, unless it has promised a higher round
  *   majority: it is chosen, whatever happens later
@@ -44,7 +44,7 @@ final class Paxos {
     private final Map<String, PeerLink> links;
     private Vote vote;
     private @Nullable Proposal running;
-    // The highest round that was heard of, for this or an earlier number.
+    // The highest round seen, for this or an earlier number.
     private long highestRound;
     private long lastBallotNanos;
 
@@ -119,8 +119,8 @@ final class Paxos {
 
     /** Returns the successor that this node has accepted, if its proposer has given up or died; else null. */
     @Nullable
-    ClusterState abandoned(ClusterState present) {
-        boolean isOpen = vote.number() == present.number() + 1 && vote.accepted().length > 0;
+    ClusterState abandoned(ClusterState current) {
+        boolean isOpen = vote.number() == current.number() + 1 && vote.accepted().length > 0;
         boolean isQuiet = services.runtime().nanoTime() - lastBallotNanos > 2 * TIMEOUT_NANOS;
         return isOpen && isQuiet ? ClusterStateCodec.decode(vote.accepted()) : null;
     }
@@ -128,12 +128,11 @@ final class Paxos {
     /**
      * Proposes a successor.
      *
-     * @param present the present state, whose owners vote; this node is one of them
-     * @param successor the proposed one
+     * @param current the current state, whose owners vote; this node is one of them
      * @param done receives the state that was chosen, which may be another one; null if there was no majority
      */
-    void propose(ClusterState present, ClusterState successor, Consumer<@Nullable ClusterState> done) {
-        List<String> voters = present.voters();
+    void propose(ClusterState current, ClusterState successor, Consumer<@Nullable ClusterState> done) {
+        List<String> voters = current.voters();
         int self = voters.indexOf(services.id());
         if (self < 0 || running != null) {
             done.accept(null);
@@ -149,14 +148,14 @@ final class Paxos {
                 end(null);
             }
         });
-        send(proposal, present);
+        send(proposal, current);
     }
 
-    private void send(Proposal proposal, ClusterState present) {
+    private void send(Proposal proposal, ClusterState current) {
         for (String voter : proposal.voters) {
             PeerLink link = proposal.agreed.contains(voter) ? null : links.get(voter);
             if (link != null && link.isSelf()) {
-                onBallot(proposal.ballot(), present, answer -> onResponse(voter, (BallotResponse) answer, present));
+                onBallot(proposal.ballot(), current, answer -> onResponse(voter, (BallotResponse) answer, current));
             } else if (link != null) {
                 link.send(proposal.ballot());
             }
@@ -164,9 +163,9 @@ final class Paxos {
     }
 
     /** Sends the ballot again to voters that have not answered, as frames may be lost. */
-    void again(ClusterState present) {
+    void again(ClusterState current) {
         if (running != null) {
-            send(running, present);
+            send(running, current);
         }
     }
 
@@ -178,13 +177,9 @@ final class Paxos {
         }
     }
 
-    /**
-     * Votes. The answer is sent after the vote was synced, as it must stay true after a crash.
-     *
-     * @param present this node's state
-     */
-    void onBallot(Ballot ballot, ClusterState present, Consumer<Message.Notice> answer) {
-        if (ballot.number() != present.number() + 1) {
+    /** Votes. The answer is sent after the vote was synced, as it must stay true after a crash. */
+    void onBallot(Ballot ballot, ClusterState current, Consumer<Message.Notice> answer) {
+        if (ballot.number() != current.number() + 1) {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;
         }
@@ -212,13 +207,13 @@ final class Paxos {
 
     private void logNotStored(StorageException failure) {
         LOG.warn(
-                "node {}: cannot vote on a change of members, as its storage fails: {}",
+                "node {}: cannot vote on a change of members, as its storage has failed: {}",
                 services.id(),
                 failure.getMessage());
     }
 
     /** Counts the answer of a voter. */
-    void onResponse(String voter, BallotResponse response, ClusterState present) {
+    void onResponse(String voter, BallotResponse response, ClusterState current) {
         highestRound = Math.max(highestRound, response.promised());
         Proposal proposal = running;
         if (proposal == null
@@ -244,7 +239,7 @@ final class Paxos {
         } else {
             proposal.isSecondPhase = true;
             proposal.agreed.clear();
-            send(proposal, present);
+            send(proposal, current);
         }
     }
 }

@@ -45,7 +45,7 @@ public final class Proposer {
         return change(how, CHANGE_LIMIT_NANOS);
     }
 
-    /** Does the same once, for those who repeat their request: a node that has died is not proposed again. */
+    /** Proposes once; the caller retries. A node that has died is therefore not proposed again. */
     CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
         return change(how, 0);
     }
@@ -57,7 +57,7 @@ public final class Proposer {
     }
 
     private void attempt(Change change) {
-        ClusterState before = states.present();
+        ClusterState before = states.current();
         String id = services.id();
         if (!before.voters().contains(id)) {
             change.result()
@@ -104,13 +104,13 @@ public final class Proposer {
         if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
                     .completeExceptionally(new IllegalStateException(
-                            "no majority of " + states.present().voters() + " has agreed within "
+                            "no majority of " + states.current().voters() + " has agreed within "
                                     + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
                                     + " s, or another change is running; if the vote had begun,"
                                     + " the change may still take effect when a majority is back: see members()"));
             return;
         }
-        // Two nodes that propose at the same time must not do so again and again.
+        // Two nodes that propose at the same time must not keep colliding.
         services.control().schedule(AGAIN_NANOS + random.nextLong(AGAIN_NANOS), () -> attempt(change));
     }
 }

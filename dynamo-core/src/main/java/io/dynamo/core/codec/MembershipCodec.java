@@ -211,8 +211,8 @@ final class MembershipCodec {
         return Wire.StartupCheckpoint.newBuilder()
                 .setStartedMillis(checkpoint.startedMillis())
                 .setCommits(checkpoint.commits())
-                .setUntoldMillis(checkpoint.untoldMillis())
-                .setUntoldCommits(checkpoint.untoldCommits())
+                .setEarlierMillis(checkpoint.earlierMillis())
+                .setEarlierCommits(checkpoint.earlierCommits())
                 .setSinceMillis(checkpoint.sinceMillis());
     }
 
@@ -220,8 +220,8 @@ final class MembershipCodec {
         return new StartupCheckpoint(
                 in.getStartedMillis(),
                 in.getCommits(),
-                in.getUntoldMillis(),
-                in.getUntoldCommits(),
+                in.getEarlierMillis(),
+                in.getEarlierCommits(),
                 in.getSinceMillis());
     }
 

@@ -11,11 +11,6 @@ public final class MessageFrame implements Frame {
     // Not synchronized: a race encodes twice, to the same bytes.
     private byte @Nullable [] bytes;
 
-    /**
-     * Wraps a message.
-     *
-     * @param envelope the message with its envelope data
-     */
     public MessageFrame(Envelope envelope) {
         this.envelope = envelope;
     }
@@ -23,8 +18,6 @@ public final class MessageFrame implements Frame {
     /**
      * Returns the message of a frame, decoding it if necessary.
      *
-     * @param frame a frame from a transport
-     * @return the message with its envelope data
      * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Envelope open(Frame frame) {

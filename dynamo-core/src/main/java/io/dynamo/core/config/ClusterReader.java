@@ -89,7 +89,7 @@ final class ClusterReader {
         }
         for (SettingDefinition<?> alone : List.of(Schema.NODE_WEIGHT, Schema.NODE_ZONE)) {
             if (raw.has(alone.name())) {
-                raw.refuse(alone.name(), "only without " + Schema.MEMBERS + ", which has it for each member");
+                raw.refuse(alone.name(), "only without " + Schema.MEMBERS + ", which sets it for each member");
             }
         }
         List<Member> members = new ArrayList<>();

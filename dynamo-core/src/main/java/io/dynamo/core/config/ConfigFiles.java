@@ -30,7 +30,6 @@ public final class ConfigFiles {
      * Reads a file. Objects become dotted names and lists become numbered ones ({@code cluster.members.0.id}). Keys set
      * to null count as not set.
      *
-     * @param file the file
      * @return the settings by dotted name without the leading {@code dynamo.}, in the order of the file, with
      *     {@code file: line} as origin. Top-level keys other than {@code dynamo} are returned with a leading dot, and
      *     are refused later

@@ -10,8 +10,6 @@ import java.util.List;
  *
  * @param node the typed settings; contains defaults in place of refused values, so do not use it while there are
  *     problems
- * @param storage the selected storage engine
- * @param transport the selected transport
  * @param problems all problems outside the settings of plug-ins
  */
 public record LoadedConfig(
@@ -25,7 +23,6 @@ public record LoadedConfig(
      * Returns the settings, or fails with all problems.
      *
      * @param found the problems that plug-ins found in their settings, or that a plug-in is missing
-     * @return the settings
      * @throws ConfigException if there is any problem; lists all
      */
     public NodeSettings require(List<String> found) {

@@ -11,11 +11,6 @@ import java.util.Optional;
  * The validated settings of a node.
  *
  * @param nodeId the id of this node, one of the members
- * @param cluster the cluster and its members
- * @param limits the limits of sizes and queues
- * @param requests the settings of requests
- * @param detector the settings of the failure detector
- * @param antiEntropy the settings of anti-entropy and purging
  * @param storeDefaults the settings of stores that the configuration does not name
  * @param stores the settings by store name
  * @param profiles the request options by profile name
@@ -39,7 +34,7 @@ public record NodeSettings(
      * @param partitions Q, the number of partitions; fixed for the life of the cluster
      * @param members the members in the order of the configuration; never empty
      * @param readyTimeout how long opening a node waits for a quorum of members
-     * @param seeds members of which this node asks one to let it join; empty if it is one of the first members
+     * @param seeds the members that this node asks to join through; empty if it is one of the first members
      */
     public record Cluster(
             String name,
@@ -59,7 +54,7 @@ public record NodeSettings(
             return new Cluster(name, secret, partitions, members, readyTimeout, others);
         }
 
-        /** Returns the secret of a cluster without a configured one. Anybody who knows the name of the cluster knows it. */
+        /** Returns the secret of a cluster without a configured one. It can be derived from the name of the cluster. */
         static String derivedSecret(String name) {
             return "cluster " + name;
         }
@@ -83,8 +78,6 @@ public record NodeSettings(
     /**
      * A member of the cluster.
      *
-     * @param id the node id
-     * @param address the address at which it listens
      * @param weight its share of the partitions, relative to the others
      * @param zone its zone; the replicas of a key are spread over zones
      */
@@ -100,9 +93,8 @@ public record NodeSettings(
      * @param siblingsMax the maximum number of siblings; a write that would add another is refused
      * @param contextBytesMax the longest context token
      * @param inFlightMax the maximum number of concurrent operations on a node
-     * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests of other nodes
+     * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests from other nodes
      * @param cacheBytesMax the memory for decoded records
-     * @param hints the limits of hints
      * @param backgroundLatencyMax the 99th percentile of request latency above which background work slows down
      * @param backgroundBytesMax the memory for records that wait in background work
      */
@@ -180,7 +172,6 @@ public record NodeSettings(
      * The settings of a store. All except {@code reconciler} and {@code defaults} must be the same on all nodes.
      *
      * @param n the number of replicas of each key, unless it was changed on the running cluster: see {@link Quorums}
-     * @param mode the treatment of concurrent writes
      * @param durability the meaning of an acknowledgement; empty for the default of the storage engine
      * @param writeBuffer the maximum number of writes that a replica may acknowledge while they are only in memory; empty for none
      * @param blindPut whether a put without a context is accepted
@@ -224,10 +215,9 @@ public record NodeSettings(
      *
      * @param r the answers that a read needs
      * @param w the acknowledgements that a write needs
-     * @param pr the answers that must come from primary replicas
-     * @param pw the acknowledgements that must come from primary replicas
+     * @param pr the answers that must come from owners
+     * @param pw the acknowledgements that must come from owners
      * @param durable the acknowledgements that must be synced to disk
-     * @param timeout the timeout of the request
      * @param askAll whether reads contact all N replicas at once
      */
     public record RequestDefaults(
@@ -253,7 +243,6 @@ public record NodeSettings(
     /**
      * Returns the settings of a store.
      *
-     * @param name the store's name
      * @return its own settings, or the defaults
      */
     public StoreSettings store(String name) {

@@ -8,7 +8,6 @@ import java.util.List;
  * A plug-in that the configuration selects, with its settings.
  *
  * @param name the name of the plug-in, for example {@code rocksdb}
- * @param config its own settings
  * @param chosenBy the setting that selects it, with value and origin, for messages
  */
 public record PluginSelection(String name, PluginConfig config, String chosenBy) {

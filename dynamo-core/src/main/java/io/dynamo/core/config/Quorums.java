@@ -9,20 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * N, R and W of each store: as they were changed on the running cluster, else as configured. Immutable. Thread: any.
- */
+/** N, R and W of each store: as changed on the running cluster, or else as configured. Immutable. Thread: any. */
 public final class Quorums {
 
     private final StoreQuorum others;
     private final Map<String, StoreQuorum> stores = new TreeMap<>();
 
-    /**
-     * Combines the configuration of this node with the changes.
-     *
-     * @param settings the configuration
-     * @param placement the placement, which has the changes
-     */
+    /** Combines the configuration of this node with the changes. */
     public Quorums(NodeSettings settings, Placement placement) {
         settings.stores().forEach((name, store) -> stores.put(name, configured(name, store)));
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
@@ -36,12 +29,12 @@ public final class Quorums {
         return new StoreQuorum(name, store.n(), r, w);
     }
 
-    /** Returns N, R and W of a store. Those of all stores without their own have an empty name. */
+    /** Returns N, R and W of a store. The empty name stands for the defaults. */
     public StoreQuorum of(String store) {
         return stores.getOrDefault(store, others);
     }
 
-    /** Returns those of all stores without their own, and then those of each other store. */
+    /** Returns the default quorum, followed by the quorum of each store that has its own. */
     public List<StoreQuorum> all() {
         List<StoreQuorum> all = new ArrayList<>(List.of(others));
         all.addAll(stores.values());
@@ -76,7 +69,7 @@ public final class Quorums {
         }
     }
 
-    /** Returns the name of the setting that is N of a store. */
+    /** Returns the name of the setting that holds N of a store. */
     public static String settingOfN(String store) {
         return store.isEmpty() ? Schema.N.name() : StoreSchema.STORE_N.at(store);
     }

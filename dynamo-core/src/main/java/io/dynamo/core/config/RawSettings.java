@@ -26,7 +26,7 @@ final class RawSettings {
         return read(setting, "");
     }
 
-    /** Does the same for one store, profile or list index. */
+    /** Reads the value for one store, profile or list index. */
     <T> T read(SettingDefinition<T> setting, String chosen) {
         T defaultValue = setting.type().parse(setting.defaultValue());
         if (defaultValue == null) {
@@ -40,7 +40,7 @@ final class RawSettings {
         return find(setting, "");
     }
 
-    /** Does the same for one store, profile or list index. */
+    /** Reads the value for one store, profile or list index. */
     <T> Optional<T> find(SettingDefinition<T> settingDefinition, String chosen) {
         String name = settingDefinition.at(chosen);
         Setting setting = settings.get(name);
@@ -102,7 +102,7 @@ final class RawSettings {
         return "";
     }
 
-    /** Adds the problem that a setting is missing which another section requires. */
+    /** Reports a missing setting that another section requires. */
     void missing(String name, String section, String allowed) {
         problem(name + " (not set" + placeOf(section) + "); allowed: " + allowed);
     }

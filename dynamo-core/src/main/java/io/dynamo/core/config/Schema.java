@@ -86,7 +86,7 @@ final class Schema {
             "quorum.n",
             REPLICAS,
             "3",
-            "N, the number of replicas of each key. While the cluster has fewer members, each of them has one, and R"
+            "N, the number of replicas of each key. While the cluster has fewer members, each member has a replica, and R"
                     + " and W are at most their number.");
     static final SettingDefinition<Integer> R = SettingDefinition.computed(
             "quorum.r", REPLICAS, "a majority of N", "R, the number of replicas that must answer a read; at most N.");
@@ -99,12 +99,12 @@ final class Schema {
             "quorum.pr",
             REPLICAS_OR_NONE,
             "0",
-            "Number of the R answers that must come from primary replicas, not fallbacks; at most R.");
+            "Number of the R answers that must come from primaries (owners), not fallbacks; at most R.");
     static final SettingDefinition<Integer> PW = SettingDefinition.of(
             "quorum.pw",
             REPLICAS_OR_NONE,
             "0",
-            "Number of the W acknowledgements that must come from primary replicas, not fallbacks; at most W.");
+            "Number of the W acknowledgements that must come from primaries (owners), not fallbacks; at most W.");
 
     static final SettingDefinition<Duration> REQUEST_TIMEOUT = SettingDefinition.of(
             "request.timeout",

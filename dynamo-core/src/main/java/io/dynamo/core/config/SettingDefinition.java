@@ -6,11 +6,8 @@ import java.util.regex.Pattern;
  * A setting with its type, default and description.
  *
  * @param name the dotted name; {@code NAME} stands for a name that the user chooses, {@code INDEX} for a list index
- * @param type the allowed values
  * @param defaultValue the default value, or its description if it is computed
  * @param computed whether the default depends on other settings or does not exist
- * @param meaning the description for the documentation
- * @param <T> the type of the value
  */
 record SettingDefinition<T>(String name, SettingType<T> type, String defaultValue, boolean computed, String meaning) {
 

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowed the allowed type and range with units, for messages
  * @param parser returns null for a value that is not allowed
- * @param <T> the type of the value
  */
 record SettingType<T>(String allowed, Function<String, @Nullable T> parser) {
 

@@ -29,12 +29,7 @@ public final class SettingsReader {
         this.raw = new RawSettings(settings);
     }
 
-    /**
-     * Reads a configuration.
-     *
-     * @param config the configuration of the application
-     * @return the settings and their problems
-     */
+    /** Reads a configuration. */
     public static LoadedConfig read(DynamoConfig config) {
         return read(config.settings());
     }
@@ -43,7 +38,6 @@ public final class SettingsReader {
      * Reads flat settings.
      *
      * @param settings the settings by dotted name without the leading {@code dynamo.}
-     * @return the settings and their problems
      */
     public static LoadedConfig read(Map<String, Setting> settings) {
         return new SettingsReader(settings).read();
@@ -99,9 +93,7 @@ public final class SettingsReader {
     /**
      * Returns a setting with value and origin, as problems show it.
      *
-     * @param config the configuration of the application
      * @param name the name of a setting that has a default value
-     * @return the setting in words
      */
     public static String shown(DynamoConfig config, String name) {
         SettingDefinition<?> setting = Schema.ALL.stream()

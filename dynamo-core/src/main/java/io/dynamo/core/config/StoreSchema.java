@@ -22,12 +22,12 @@ final class StoreSchema {
             "stores.NAME.pr",
             REPLICAS_OR_NONE,
             "quorum.pr",
-            "Answers from primary replicas that a read needs; at most R.");
+            "Answers from primaries (owners) that a read needs; at most R.");
     static final SettingDefinition<Integer> STORE_PW = SettingDefinition.computed(
             "stores.NAME.pw",
             REPLICAS_OR_NONE,
             "quorum.pw",
-            "Acknowledgements from primary replicas that a write needs; at most W.");
+            "Acknowledgements from primaries (owners) that a write needs; at most W.");
     static final SettingDefinition<Integer> STORE_DURABLE = SettingDefinition.of(
             "stores.NAME.durable",
             REPLICAS_OR_NONE,
@@ -86,9 +86,12 @@ final class StoreSchema {
     static final SettingDefinition<Integer> PROFILE_W =
             SettingDefinition.computed("profiles.NAME.w", REPLICAS, "the store's", "W.");
     static final SettingDefinition<Integer> PROFILE_PR = SettingDefinition.computed(
-            "profiles.NAME.pr", REPLICAS_OR_NONE, "the store's", "Answers from primary replicas; at most R.");
+            "profiles.NAME.pr", REPLICAS_OR_NONE, "the store's", "Answers from primaries (owners); at most R.");
     static final SettingDefinition<Integer> PROFILE_PW = SettingDefinition.computed(
-            "profiles.NAME.pw", REPLICAS_OR_NONE, "the store's", "Acknowledgements from primary replicas; at most W.");
+            "profiles.NAME.pw",
+            REPLICAS_OR_NONE,
+            "the store's",
+            "Acknowledgements from primaries (owners); at most W.");
     static final SettingDefinition<Integer> PROFILE_DURABLE = SettingDefinition.computed(
             "profiles.NAME.durable",
             REPLICAS_OR_NONE,

@@ -25,7 +25,7 @@ final class UnknownKeys {
         return nearest.equals(ROOT) ? ROOT : ROOT + "." + nearest;
     }
 
-    /** Tells whether a setting is known. Settings of plug-ins always are: the selected plug-in checks its own. */
+    /** Returns whether a setting is known. Settings of plug-ins always are: the selected plug-in checks its own. */
     static boolean isKnown(String name) {
         return isPlugin(name, Schema.STORAGE_ENGINE)
                 || isPlugin(name, Schema.TRANSPORT_TYPE)

@@ -11,13 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Base of the requests that a coordinator makes for clients. They tell here what happens to them, each thing once: the counters
- * always hear it, and the trace if the caller or a listener wants one.
+ * Base class of the requests that a coordinator runs for clients. Each request records its events here, once: always in
+ * the counters, and in the trace if the caller or a listener wants one.
  */
 abstract class CoordinatedRequest extends PendingRequest {
 
     final Coordinator home;
-    /** Null if neither the caller nor a listener wants to know. */
+    /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
 
     CoordinatedRequest(Coordinator home, long timeoutNanos, @Nullable TraceRecorder recorder) {
@@ -29,21 +29,21 @@ abstract class CoordinatedRequest extends PendingRequest {
     /** Remembers a write id if this request is the write with this id: its caller may retry it after all. */
     void remember(WriteId id) {}
 
-    /** Records why the next message is sent, if not because the request has begun. */
+    /** Records why the next message is sent, unless it is one of the request's first messages. */
     final void because(String why) {
         if (recorder != null) {
             recorder.because(why);
         }
     }
 
-    /** Tells that the caller gets what it has read, in so many versions. */
+    /** Records a successful read and its sibling count. */
     final void read(int versions) {
         long nanos = elapsedNanos();
         home.stats().read(versions, nanos);
         quorumReached(nanos);
     }
 
-    /** Tells that the caller's write is acknowledged. */
+    /** Records an acknowledged write. */
     final void written() {
         long nanos = elapsedNanos();
         home.stats().written(nanos);
@@ -56,7 +56,7 @@ abstract class CoordinatedRequest extends PendingRequest {
         }
     }
 
-    /** Tells that a stale replica is sent what it lacks. */
+    /** Records a read repair of a stale replica. */
     final void repaired(Peer peer) {
         home.stats().repaired();
         if (recorder != null) {
@@ -64,21 +64,21 @@ abstract class CoordinatedRequest extends PendingRequest {
         }
     }
 
-    /** Records that a replica has done what it was asked for. */
+    /** Records that a replica has accepted the request. */
     final void acceptedBy(ReplicaCall call, Status status) {
         if (recorder != null) {
             recorder.accepted(call, status);
         }
     }
 
-    /** Records that a node did not do what it was asked for. */
+    /** Records that a node has refused the request or failed. */
     final void refusedBy(Peer peer, String why) {
         if (recorder != null) {
             recorder.answered(peer.id(), Trace.What.REFUSED, elapsedNanos(), List.of(), why);
         }
     }
 
-    /** Tells why the caller does not get what it asked for. */
+    /** Records why the request failed. */
     final void failed(Throwable failure) {
         home.stats().failed();
         if (recorder != null) {
@@ -86,10 +86,10 @@ abstract class CoordinatedRequest extends PendingRequest {
         }
     }
 
-    /** Tells listeners that the request has ended; {@code write} names a write. */
-    final void tell(Operation operation, StoredKey key, @Nullable WriteId write) {
+    /** Emits {@code RequestDone}; {@code write} is the id of a write. */
+    final void emitDone(Operation operation, StoredKey key, @Nullable WriteId write) {
         if (recorder != null) {
-            recorder.tell(home, operation, key, write, id, elapsedNanos());
+            recorder.emitDone(home, operation, key, write, id, elapsedNanos());
         }
     }
 

@@ -8,8 +8,6 @@ import java.util.List;
 /**
  * Holds the result of a coordinated write (Dynamo §4.5).
  *
- * @param dot the dot of the new version
- * @param timestamp its timestamp
  * @param coordinator the node that minted it
  * @param answers the answer of each replica, as of the time when the write succeeded
  * @param trace the steps of the write; empty unless asked for

@@ -49,9 +49,6 @@ public final class Coordinator {
     private boolean isClosed;
 
     /**
-     * Creates the coordinator of one lane.
-     *
-     * @param limit the node's limit of concurrent operations
      * @param handoffs records the writes that other owners missed
      * @param random chooses the reads that repair all replicas
      */
@@ -68,8 +65,6 @@ public final class Coordinator {
     /**
      * Reads a key.
      *
-     * @param store its store
-     * @param key the key
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
@@ -86,9 +81,6 @@ public final class Coordinator {
     /**
      * Writes a key: coordinates the write if this node is an owner and has room, else forwards it.
      *
-     * @param store its store
-     * @param key the key
-     * @param command the write
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
@@ -122,9 +114,6 @@ public final class Coordinator {
      * Coordinates a write that another node forwarded. It is never forwarded again, as its sender may reach no other
      * node. It counts towards the operation limit of this node.
      *
-     * @param store its store
-     * @param key the key
-     * @param command the write
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      * @return false if this node is not in the preference list of the key
@@ -155,9 +144,7 @@ public final class Coordinator {
     /**
      * Lists a page of the keys of a partition that have a value.
      *
-     * @param store the store
-     * @param partition the partition
-     * @param after the last key of the page before
+     * @param after the last key of the previous page
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
@@ -172,8 +159,6 @@ public final class Coordinator {
     /**
      * Remembers the id of a write, so that a retry does not apply it twice. The write may be pending or complete.
      *
-     * @param key the key
-     * @param id the write
      * @param result its result, completed on this lane
      */
     public void remember(StoredKey key, WriteId id, CompletableFuture<CoordinatedWrite> result) {
@@ -191,7 +176,7 @@ public final class Coordinator {
         }
     }
 
-    /** Ends all pending requests of the lane, and refuses new ones of clients. */
+    /** Ends all pending requests of the lane, and refuses new client requests. */
     public void close() {
         isClosed = true;
         requests.forEach(PendingRequest::onClose);
@@ -200,10 +185,7 @@ public final class Coordinator {
     /**
      * Reads a page of the keys that this node stores.
      *
-     * @param store the store
-     * @param partition the partition
-     * @param after the last key of the page before
-     * @param limit the most keys in it
+     * @param after the last key of the previous page
      * @param answer receives the page, without a request id
      */
     public void listKeys(String store, int partition, byte[] after, int limit, KeyLister.Answer answer) {
@@ -232,8 +214,8 @@ public final class Coordinator {
     }
 
     /**
-     * Returns whether the write may have been minted, so that other replicas must be read before it is minted. True
-     * also if this node knows the write id but no longer has the version: it was handed off and overwritten, or lost.
+     * Returns whether the write may have been minted, so that other replicas must be read before it is minted. Also
+     * true if this node knows the write id but no longer has the version: it was handed off and overwritten, or lost.
      */
     private boolean mustReadFirst(StoredKey key, WriteCommand command, Replica.@Nullable Remembered earlier) {
         return switch (command.attempt()) {

@@ -33,8 +33,8 @@ final class CoordinatorSelection {
     }
 
     /**
-     * Returns the candidates, best first. If this node is an owner, it is the only one; else it is always among them,
-     * and up to N more fallbacks follow in case no storage before them takes the write.
+     * Returns the candidates, best first. If this node is an owner, it is the only candidate. Otherwise it is always
+     * among them, followed by up to N more fallbacks in case no earlier candidate can store the write.
      */
     static Peer[] of(Peer[] list, int n) {
         List<Peer> owners = new ArrayList<>(n);

@@ -29,8 +29,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Forwards a write to a coordinator, as this node is not an owner of the key (Dynamo §4.5).
  *
- * <p>A coordinator that does not answer is sent the write once more, then the next one is tried. That one is told that
- * the write may be minted already. When it is this node's turn, it coordinates the write itself, as a fallback (§4.6).
+ * <p>A coordinator that does not answer is sent the write once more, then the next one is tried. The request to that
+ * one says that the write may already be minted. When it is this node's turn, it coordinates the write itself, as a
+ * fallback (§4.6).
  */
 final class ForwardRequest extends CoordinatedRequest {
 
@@ -52,13 +53,13 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean isEnded;
     // The coordinator knows another state of the cluster, and is asked again soon.
     private boolean hasOtherState;
-    // The reason of a fallback that had no room for a hint; empty if there was none.
+    // The reason given by a fallback that had no room for a hint; empty if there was none.
     private String hintsFull = "";
-    // The reason of a coordinator whose storage took no write; empty if there was none.
+    // The reason given by a coordinator whose storage refused the write; empty if there was none.
     private String storageFailed = "";
     // A send was not answered: from now on the outcome is unknown.
     private boolean mayBeMinted;
-    // A send to an earlier coordinator was not answered: the present one must read before it mints.
+    // A send to an earlier coordinator was not answered: the current one must read before it mints.
     private boolean mayBeMintedElsewhere;
 
     ForwardRequest(
@@ -372,11 +373,11 @@ final class ForwardRequest extends CoordinatedRequest {
         isEnded = true;
         requests.remove(this);
         if (!isCoordinatedHere()) {
-            tell(command.operation(), key, command.id());
+            emitDone(command.operation(), key, command.id());
         }
     }
 
-    /** Then the request on this node tells how the write ended. */
+    /** If so, the local request reports how the write ended. */
     private boolean isCoordinatedHere() {
         return place < coordinators.length && coordinators[place].isSelf();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists the keys that this node stores, one page at a time.
  *
- * <p>A page is answered when all records in it are durable: like a get, it never shows what a crash could take back. A
+ * <p>A page is answered when all records in it are durable: like a get, it never shows data that a crash could lose. A
  * key whose first write is not yet in the storage engine is not listed.
  */
 public final class KeyLister {
@@ -25,12 +25,6 @@ public final class KeyLister {
     /** Receives a page, or the failure: exactly one of the two is not null. */
     @FunctionalInterface
     public interface Answer {
-        /**
-         * Receives the result.
-         *
-         * @param page the keys, with request id 0
-         * @param failure the reason why they could not be read
-         */
         void answer(@Nullable ListKeysResponse page, @Nullable StorageException failure);
     }
 

@@ -44,7 +44,7 @@ final class PageRequest extends QuorumRequest {
     /** Asks owners only. Keys that only fallbacks store are listed after their hints were handed off. */
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
-        return ReplicaPlan.primaries(list);
+        return ReplicaPlan.owners(list);
     }
 
     @Override
@@ -80,7 +80,7 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     boolean counts(ReplicaCall call) {
-        return call.isOk() && call.isPrimary;
+        return call.isOk() && call.isOwner;
     }
 
     @Override

@@ -19,7 +19,7 @@ record PreferenceList(Peer[] peers, int n) {
                 routing.preferenceList(partition), routing.quorum(store).n());
     }
 
-    /** Returns the second list of a partition that moves; null if it does not. */
+    /** Returns the second list of a moving partition; null if it does not move. */
     static @Nullable PreferenceList moving(RoutingTable routing, String store, int partition) {
         Peer[] moving = routing.movingList(partition);
         return moving == null

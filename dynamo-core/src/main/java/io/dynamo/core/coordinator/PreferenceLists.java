@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The preference lists that have to give a request a quorum each: one as a rule. A write has a second one while its
- * partition moves. If the owners change meanwhile, those of the new owners are added (traps T17).
+ * The preference lists in each of which a request needs a quorum, usually just one. A write has a second one while its
+ * partition moves. If the owners change meanwhile, the lists of the new owners are added (traps T17).
  */
 final class PreferenceLists {
 
@@ -17,8 +17,8 @@ final class PreferenceLists {
     private final boolean isWrite;
     private final List<PreferenceList> lists = new ArrayList<>(1);
     private RoutingTable routing;
-    // The first list of the present routing table.
-    private int present;
+    // The first list of the current routing table.
+    private int current;
 
     PreferenceLists(RoutingTable routing, String store, int partition, boolean isWrite) {
         this.store = store;
@@ -29,7 +29,7 @@ final class PreferenceLists {
     }
 
     private void add() {
-        present = lists.size();
+        current = lists.size();
         lists.add(PreferenceList.of(routing, store, partition));
         PreferenceList moving = isWrite ? PreferenceList.moving(routing, store, partition) : null;
         if (moving != null) {
@@ -37,7 +37,7 @@ final class PreferenceLists {
         }
     }
 
-    /** Adds the lists of another routing table; returns false if it is the present one. */
+    /** Adds the lists of another routing table; returns false if it is the current one. */
     boolean follow(RoutingTable now) {
         if (now == routing) {
             return false;
@@ -55,9 +55,9 @@ final class PreferenceLists {
         return lists;
     }
 
-    /** Returns the lists of the present routing table. */
-    List<PreferenceList> present() {
-        return lists.subList(present, lists.size());
+    /** Returns the lists of the current routing table. */
+    List<PreferenceList> current() {
+        return lists.subList(current, lists.size());
     }
 
     /** Returns the owners in all lists but the first. */
@@ -68,9 +68,9 @@ final class PreferenceLists {
                 .toList();
     }
 
-    /** Returns whether a node is an owner in a present list. */
-    boolean isPrimary(Peer peer) {
-        for (int i = present; i < lists.size(); i++) {
+    /** Returns whether a node is an owner in a current list. */
+    boolean isOwner(Peer peer) {
+        for (int i = current; i < lists.size(); i++) {
             if (lists.get(i).isOwner(peer)) {
                 return true;
             }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer for a quarter of the timeout, is replaced by the next node of the
  * preference list (a sloppy quorum, §4.6). Its answer still counts if it comes late.
  *
- * <p>While the partition moves, a write needs a quorum of the present owners and one of the next. The preference lists are
- * a snapshot. If the owners have changed when the quorum is reached, the new ones are asked, too, and must give a quorum
- * of their own (traps T17).
+ * <p>While the partition moves, a write needs a quorum of the current owners and a quorum of the next owners. The
+ * preference lists are a snapshot. If the owners have changed when the quorum is reached, the new ones are asked, too,
+ * and must give a quorum of their own (traps T17).
  */
 abstract class QuorumRequest extends CoordinatedRequest {
 
@@ -39,14 +39,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
     final int partition;
     final List<ReplicaCall> calls = new ArrayList<>(3);
     final int required;
-    final int requiredPrimaries;
+    final int requiredOwners;
     private final long resendNanos;
     final PreferenceLists lists;
     private final Peer[] replicaPlan;
     private final int targetCount;
     private int next;
     private long lastAskNanos;
-    // Replicas are being asked: the answers are evaluated once all of them were asked.
+    // Replicas are being asked: the answers are evaluated once all have been asked.
     private boolean isAsking;
     private boolean isAnswered;
     private boolean isFinished;
@@ -62,7 +62,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         this.store = store;
         this.partition = partition;
         this.required = needs.all();
-        this.requiredPrimaries = needs.primaries();
+        this.requiredOwners = needs.owners();
         this.resendNanos = timeoutNanos / RESENDS;
         this.lists = new PreferenceLists(home.routing(), store.name(), partition, kind() == Trace.What.WRITE);
         PreferenceList list = lists.first();
@@ -78,14 +78,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
      * Holds the size of the quorum.
      *
      * @param all the number of answers: R or W
-     * @param primaries the number of them that must come from primaries: PR or PW
+     * @param owners the number of them that must come from owners: PR or PW
      */
-    record Needs(int all, int primaries) {}
+    record Needs(int all, int owners) {}
 
     /** Returns the message for another replica. */
     abstract Message.Request message(ReplicaCall call);
 
-    /** Does the same on this node; ends in {@link #accepted} or {@link #refused}. */
+    /** Runs the request on this node; ends in {@link #accepted} or {@link #refused}. */
     abstract void askSelf(ReplicaCall call);
 
     /** Takes a response; returns its status, or null if it does not belong to this kind of request. */
@@ -98,7 +98,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     int countedFallbacks(PreferenceList list) {
         int count = 0;
         for (ReplicaCall call : calls) {
-            count += !isPrimaryIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
+            count += !isOwnerIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
         }
         return count;
     }
@@ -121,7 +121,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Returns the replicas to ask, in order. */
     abstract ReplicaPlan replicaPlan(PreferenceList list);
 
-    /** What a trace says of a message to a replica. */
+    /** Returns the kind under which a trace shows a message to a replica. */
     Trace.What kind() {
         return Trace.What.READ;
     }
@@ -248,16 +248,16 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return answers;
     }
 
-    final int countedPrimaries(PreferenceList list) {
+    final int countedOwners(PreferenceList list) {
         int count = 0;
         for (ReplicaCall call : calls) {
-            count += isPrimaryIn(list, call) && counts(call) ? 1 : 0;
+            count += isOwnerIn(list, call) && counts(call) ? 1 : 0;
         }
         return count;
     }
 
-    static boolean isPrimaryIn(PreferenceList list, ReplicaCall call) {
-        return call.isPrimary && list.isOwner(call.peer);
+    static boolean isOwnerIn(PreferenceList list, ReplicaCall call) {
+        return call.isOwner && list.isOwner(call.peer);
     }
 
     final boolean isAnswered() {
@@ -313,7 +313,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         isAsking = true;
         boolean isAsked = false;
         for (Peer peer : replicaPlan) {
-            if (isPrimary(peer) && peer.isLinked() && callTo(peer) == null) {
+            if (isOwner(peer) && peer.isLinked() && callTo(peer) == null) {
                 isAsked |= ask(peer);
             }
         }
@@ -341,7 +341,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private boolean ask(Peer peer) {
-        ReplicaCall call = new ReplicaCall(peer, isPrimary(peer));
+        ReplicaCall call = new ReplicaCall(peer, isOwner(peer));
         calls.add(call);
         return ask(call);
     }
@@ -436,12 +436,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         }
         // This node may answer at once: its answer is evaluated below, together with the others.
         isAsking = true;
-        askOwners(lists.present());
+        askOwners(lists.current());
         isAsking = false;
         return lacks() != null;
     }
 
-    /** Asks those owners that were not asked yet. */
+    /** Asks the owners that have not been asked yet. */
     private void askOwners(List<PreferenceList> ofLists) {
         for (PreferenceList list : ofLists) {
             ReplicaPlan owners = replicaPlan(list);
@@ -462,8 +462,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return false;
     }
 
-    final boolean isPrimary(Peer peer) {
-        return lists.isPrimary(peer);
+    final boolean isOwner(Peer peer) {
+        return lists.isOwner(peer);
     }
 
     private void rearm() {

@@ -30,7 +30,7 @@ final class ReadRequest extends QuorumRequest {
 
     private static final int FALLBACKS_ASKED = 2;
 
-    /** A read that misses writes of its session asks the replicas again this often within the timeout. */
+    /** A read that misses writes of its session asks the replicas again this many times within the timeout. */
     private static final int SESSION_RETRIES = 8;
 
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -105,7 +105,7 @@ final class ReadRequest extends QuorumRequest {
     }
 
     private int role(Peer peer) {
-        return !peer.isUp() ? 2 : isPrimary(peer) ? 0 : 1;
+        return !peer.isUp() ? 2 : isOwner(peer) ? 0 : 1;
     }
 
     /**
@@ -159,13 +159,13 @@ final class ReadRequest extends QuorumRequest {
         return set.hasValue() ? Status.VALUE : set.isEmpty() ? Status.NOT_FOUND : Status.TOMBSTONE;
     }
 
-    /** A fallback's "not found" counts only if no primary is left that may know the key (traps T14). */
+    /** A fallback's "not found" counts only if no owner is left that may know the key (traps T14). */
     @Override
     boolean counts(ReplicaCall call) {
-        return call.isOk() && (call.isPrimary || call.status != Status.NOT_FOUND || allPrimariesAnswered());
+        return call.isOk() && (call.isOwner || call.status != Status.NOT_FOUND || allOwnersAnswered());
     }
 
-    private boolean allPrimariesAnswered() {
+    private boolean allOwnersAnswered() {
         PreferenceList list = PreferenceList.of(home.routing(), store.name(), key.partition());
         for (int rank = 0; rank < list.owners(); rank++) {
             if (!hasAnsweredOrIsDown(list.peers()[rank])) {
@@ -191,7 +191,8 @@ final class ReadRequest extends QuorumRequest {
 
     /**
      * A read with a session waits until the answers include the writes that the session has seen. A read before a mint
-     * waits for all that are up: one of them may have the only copy of the write, or be the only one to know that it was replaced.
+     * waits for all replicas that are up: one of them may have the only copy of the write, or be the only one to know
+     * that it was replaced.
      */
     @Override
     boolean isEnough() {
@@ -217,7 +218,7 @@ final class ReadRequest extends QuorumRequest {
     /** Only owners, and fallbacks that have the key, can receive the missing write. */
     @Override
     boolean isWorthAskingAgain(ReplicaCall call) {
-        return call.isPrimary || call.status != Status.NOT_FOUND;
+        return call.isOwner || call.status != Status.NOT_FOUND;
     }
 
     @Override
@@ -225,7 +226,7 @@ final class ReadRequest extends QuorumRequest {
         if (repeated == null) {
             read(merged.versions().size());
         } else {
-            // No caller has asked for it, but the throttle of background work goes by its time, too.
+            // No caller asked for this read, but the background throttle uses its latency too.
             home.stats().latencyHistogram().add(elapsedNanos());
         }
         boolean isGivenUp = session.isSatisfiedBy(merged) && !session.isKeptBy(merged);
@@ -272,23 +273,22 @@ final class ReadRequest extends QuorumRequest {
     }
 
     /**
-     * Read repair, up to 50 ms after the result: sends the merged record to the primaries that answered with older data.
-     * Fallbacks are left alone: they would have to hand off data that was only read (traps
-     * T21).
+     * Read repair, up to 50 ms after the result: sends the merged record to the owners that answered with older data.
+     * Fallbacks are left alone: they would have to hand off data that was only read (traps T21).
      */
     @Override
     void finished() {
         if (!merged.isEmpty()) {
             repair();
         }
-        tell(NodeEvent.Operation.GET, key, null);
+        emitDone(NodeEvent.Operation.GET, key, null);
     }
 
     private void repair() {
         for (int place = 0; place < calls.size(); place++) {
             ReplicaCall call = calls.get(place);
             VersionSet known = place < answers.length ? answers[place] : null;
-            if (known == null || !call.isPrimary || known.merge(merged) == known) {
+            if (known == null || !call.isOwner || known.merge(merged) == known) {
                 continue;
             }
             repaired(call.peer);

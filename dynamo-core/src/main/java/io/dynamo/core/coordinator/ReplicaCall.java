@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaCall {
 
     final Peer peer;
-    final boolean isPrimary;
+    final boolean isOwner;
     private final int copy;
     // The status of its last answer, if it was asked again since.
     private @Nullable Status earlierStatus;
@@ -19,15 +19,15 @@ final class ReplicaCall {
     String detail = "";
     /** The owners for which a fallback was asked to store a hint; the same each time it is asked. */
     List<String> hintFor = List.of();
-    /** It failed or was slow, so that another replica was asked, too. */
+    /** The replica failed or was slow, so another one was asked too. */
     boolean isOverdue;
 
     long askedNanos;
     long elapsedNanos;
 
-    ReplicaCall(Peer peer, boolean isPrimary) {
+    ReplicaCall(Peer peer, boolean isOwner) {
         this.peer = peer;
-        this.isPrimary = isPrimary;
+        this.isOwner = isOwner;
         this.copy = peer.copy();
     }
 
@@ -57,7 +57,7 @@ final class ReplicaCall {
         };
     }
 
-    /** Counts as asked at another time, and does not make the request ask another replica. */
+    /** Schedules another attempt at this replica, without making the request ask a different one. */
     void askAgainIn(long nanos, long nowNanos) {
         askedNanos = nowNanos + nanos;
         isOverdue = true;

@@ -7,11 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Orders the replicas that a request may ask: first the N first healthy nodes of the preference list (Dynamo §4.6),
- * then the others, in case one of those fails or is slow. Suspected nodes come later, but are never left out.
+ * Orders the replicas that a request may ask: the first N healthy nodes of the preference list (Dynamo §4.6), then the
+ * others, in case one of those fails or is slow. Suspected nodes come later, but are never left out.
  *
  * @param peers the replicas in order; not to be changed
- * @param targets the number of them that are asked at first
+ * @param targets the number of them that are asked initially
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ReplicaPlan(Peer[] peers, int targets) {
@@ -51,7 +51,7 @@ record ReplicaPlan(Peer[] peers, int targets) {
     }
 
     /** Returns a plan of the owners in a preference list. */
-    static ReplicaPlan primaries(PreferenceList list) {
+    static ReplicaPlan owners(PreferenceList list) {
         return of(new PreferenceList(Arrays.copyOf(list.peers(), list.owners()), list.n()));
     }
 

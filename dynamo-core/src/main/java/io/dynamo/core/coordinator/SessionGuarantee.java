@@ -23,7 +23,8 @@ public record SessionGuarantee(CausalContext seen, boolean isExpired, long prune
     }
 
     /**
-     * Returns whether the read may succeed with these versions: all writes of the session are there, expired or pruned.
+     * Returns whether the read may succeed with these versions: each write of the session is included, expired or
+     * pruned.
      */
     boolean isSatisfiedBy(VersionSet found) {
         return isExpired

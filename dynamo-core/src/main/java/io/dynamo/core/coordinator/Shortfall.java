@@ -9,15 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the answers that a request lacks in one of its preference lists: R or W, or those of primaries among them.
+ * Counts the answers that a request lacks in one of its preference lists: towards R or W, or towards PR or PW.
  *
- * @param required the number of answers that had to come
- * @param counted the number that did
- * @param ofPrimaries whether only answers of primaries are counted
+ * @param required the number of answers needed
+ * @param counted the number received
+ * @param ofOwners whether only answers of owners are counted
  */
-record Shortfall(PreferenceList list, int required, int counted, boolean ofPrimaries) {
+record Shortfall(PreferenceList list, int required, int counted, boolean ofOwners) {
 
-    /** Returns what a request lacks in the first list that has not given its quorum; null if all have. */
+    /** Returns what a request lacks in the first list without a quorum; null if all have one. */
     static @Nullable Shortfall inAny(QuorumRequest request) {
         for (PreferenceList list : request.lists.all()) {
             Shortfall missing = in(request, list);
@@ -28,16 +28,16 @@ record Shortfall(PreferenceList list, int required, int counted, boolean ofPrima
         return null;
     }
 
-    /** Returns what a request lacks in one of its preference lists; null if that has given its quorum. */
+    /** Returns what a request lacks in one of its preference lists; null if that list has a quorum. */
     static @Nullable Shortfall in(QuorumRequest request, PreferenceList list) {
-        int primaries = request.countedPrimaries(list);
-        int all = primaries + request.countedFallbacks(list);
+        int owners = request.countedOwners(list);
+        int all = owners + request.countedFallbacks(list);
         int needed = list.within(request.required);
         if (all < needed) {
             return new Shortfall(list, needed, all, false);
         }
-        int owners = list.within(request.requiredPrimaries);
-        return primaries < owners ? new Shortfall(list, owners, primaries, true) : null;
+        int ownersRequired = list.within(request.requiredOwners);
+        return owners < ownersRequired ? new Shortfall(list, ownersRequired, owners, true) : null;
     }
 
     /** Returns the failure of a request. It names the option that was not met, and why an answer did not count. */
@@ -46,7 +46,7 @@ record Shortfall(PreferenceList list, int required, int counted, boolean ofPrima
         PreferenceList first = request.lists.first();
         int required = missing == null ? first.within(request.required) : missing.required;
         int counted = missing == null ? 0 : missing.counted;
-        int fallbacks = missing == null ? 0 : counted - request.countedPrimaries(missing.list);
+        int fallbacks = missing == null ? 0 : counted - request.countedOwners(missing.list);
         List<ReplicaAnswer> answers = request.answers();
         for (int i = 0; i < answers.size(); i++) {
             ReplicaCall call = request.calls.get(i);
@@ -54,11 +54,8 @@ record Shortfall(PreferenceList list, int required, int counted, boolean ofPrima
                 continue;
             }
             String why = missing == null ? "all answers together were not enough" : missing.whyNot(request, call);
-            if (why.isEmpty()
-                    && missing != null
-                    && !QuorumRequest.isPrimaryIn(missing.list, call)
-                    && fallbacks-- <= 0) {
-                why = "the owners that this fallback stands for are counted already";
+            if (why.isEmpty() && missing != null && !QuorumRequest.isOwnerIn(missing.list, call) && fallbacks-- <= 0) {
+                why = "the owners that this fallback stands in for are already counted";
             }
             ReplicaAnswer answer = answers.get(i);
             answers.set(
@@ -70,7 +67,7 @@ record Shortfall(PreferenceList list, int required, int counted, boolean ofPrima
                             why.isEmpty() ? "" : "does not count: " + why));
         }
         String option =
-                missing != null && missing.ofPrimaries ? " with " + (id == null ? "pr" : "pw") + " = " + required : "";
+                missing != null && missing.ofOwners ? " with " + (id == null ? "pr" : "pw") + " = " + required : "";
         String owners = missing != null && missing.list != first ? " at the next owners of its partition" : "";
         return new QuorumException(operation + option + owners, outcome, required, counted, answers, id);
     }
@@ -79,8 +76,8 @@ record Shortfall(PreferenceList list, int required, int counted, boolean ofPrima
         // An owner of another list has stored no hint for this one.
         boolean isFallback =
                 call.status == Status.HINTED || call.status != Status.ACKNOWLEDGED && list.contains(call.peer);
-        if (!QuorumRequest.isPrimaryIn(list, call) && (ofPrimaries || !isFallback)) {
-            return "it is no primary";
+        if (!QuorumRequest.isOwnerIn(list, call) && (ofOwners || !isFallback)) {
+            return "it is not an owner";
         }
         if (request.counts(call)) {
             return "";

@@ -44,7 +44,7 @@ final class StorageRoom {
             return false;
         }
         VersionSet stored = replica.peek(key);
-        // Where the last write wins, it replaces what its writer has not seen, too.
+        // In a last-write-wins store, a write also replaces versions that its writer has not seen.
         return value.length > stored.valueBytesSeenBy(store.lastWriteOnly() ? stored.context() : command.seen());
     }
 }

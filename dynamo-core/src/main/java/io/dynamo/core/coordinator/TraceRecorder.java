@@ -30,7 +30,7 @@ final class TraceRecorder {
     private int n;
     private int required;
     private long quorumNanos;
-    // Why the next message is sent, if not because the request has begun.
+    // Why the next message is sent, unless it is one of the request's first messages.
     private String reason = "";
     private String problem = "";
     private String coordinator;
@@ -44,7 +44,7 @@ final class TraceRecorder {
         final String detail;
         List<String> hintFor;
         boolean isLost;
-        // Another node sent it, and told of it before all replicas had answered.
+        // Another node sent it, and reported it before all replicas had answered.
         boolean isForeign;
         long answeredNanos = NEVER;
         What answer = What.ANSWER;
@@ -62,7 +62,7 @@ final class TraceRecorder {
         void addTo(List<Trace.Message> messages, boolean isOver) {
             boolean isAnswered = answeredNanos != NEVER;
             long arrivedNanos = isAnswered ? sentNanos + (answeredNanos - sentNanos) / 2 : sentNanos;
-            // What a node asks of itself is not lost: its disk may be slow.
+            // A node's request to itself is never lost, though its disk may be slow.
             boolean isExpected = !isForeign && !from.equals(to) && what != What.REPAIR;
             boolean isUnanswered = isOver && !isAnswered && isExpected;
             messages.add(message(sentNanos, arrivedNanos, from, to, what, isLost || isUnanswered, detail));
@@ -104,7 +104,7 @@ final class TraceRecorder {
         required = answers;
     }
 
-    /** The next message is sent for a reason of its own. */
+    /** Records why the next message is sent. */
     void because(String why) {
         reason = why;
     }
@@ -120,13 +120,13 @@ final class TraceRecorder {
         exchanges.get(exchanges.size() - 1).isLost = !isSent;
     }
 
-    /** A write was passed on to a node that may coordinate it. */
+    /** Records that a write was forwarded to a node that may coordinate it. */
     void forwarded(String to, long nanos, boolean isSent) {
         sent(to, What.FORWARD, nanos, List.of(), "");
         exchanges.get(exchanges.size() - 1).isLost = !isSent;
     }
 
-    /** A replica has done what it was asked for. */
+    /** Records that a replica has accepted the request. */
     void accepted(ReplicaCall call, Status status) {
         boolean isWrite = status == Status.ACKNOWLEDGED || status == Status.HINTED;
         answered(
@@ -137,7 +137,7 @@ final class TraceRecorder {
                 isWrite ? "" : status.toString());
     }
 
-    /** A node has answered the last message to it. */
+    /** Records a node's answer to the last message sent to it. */
     void answered(String from, What answer, long nanos, List<String> hintFor, String detail) {
         Exchange last = lastTo(from);
         if (last != null) {
@@ -149,8 +149,8 @@ final class TraceRecorder {
     }
 
     /**
-     * Adds the messages of the node that coordinated a forwarded write, as far as its answer tells them. That node's part is
-     * taken to lie in the middle between the message to it and its answer.
+     * Adds the messages of the node that coordinated a forwarded write, as far as its answer reports them. That node's
+     * part is assumed to lie halfway between the message to it and its answer.
      */
     void coordinatedBy(String other, long nanos, List<ReplicaAnswer> answers) {
         Exchange forward = lastTo(other);
@@ -188,12 +188,12 @@ final class TraceRecorder {
         return null;
     }
 
-    /** Enough replicas have answered. */
+    /** Records that enough replicas have answered. */
     void quorum(long nanos) {
         quorumNanos = nanos;
     }
 
-    /** The caller does not get what it asked for. */
+    /** Records that the request has failed. */
     void failed(String why) {
         problem = why;
     }
@@ -202,10 +202,11 @@ final class TraceRecorder {
         return isForCaller ? trace(nowNanos, false) : Trace.EMPTY;
     }
 
-    /** Tells listeners that the request with this number has ended; {@code id} names a write. */
-    void tell(Coordinator home, Operation operation, StoredKey key, @Nullable WriteId id, long request, long nowNanos) {
+    /** Emits {@code RequestDone} for the request with this number; {@code id} is the id of a write. */
+    void emitDone(
+            Coordinator home, Operation operation, StoredKey key, @Nullable WriteId id, long request, long nowNanos) {
         home.events()
-                .tell(
+                .emit(
                         NodeEvent.RequestDone.class,
                         (node, at) -> new NodeEvent.RequestDone(
                                 node,
@@ -219,7 +220,7 @@ final class TraceRecorder {
                                 trace(nowNanos, true)));
     }
 
-    /** {@code isOver}: no answer is waited for any more. */
+    /** Returns the trace; {@code isOver} means that no more answers are expected. */
     private Trace trace(long nowNanos, boolean isOver) {
         List<Trace.Message> messages = new ArrayList<>(2 * exchanges.size());
         exchanges.forEach(exchange -> exchange.addTo(messages, isOver));

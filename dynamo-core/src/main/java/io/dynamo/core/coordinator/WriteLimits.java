@@ -39,9 +39,9 @@ final class WriteLimits {
         }
         byte[] value = command.value();
         long bytes = value == null ? 0 : value.length;
-        long present = stored.encodedBytes();
-        long grown = present - stored.valueBytesSeenBy(command.seen()) + bytes;
-        if (after > 1 && after >= before && grown > present && grown > store.recordBytesMax()) {
+        long current = stored.encodedBytes();
+        long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
+        if (after > 1 && after >= before && grown > current && grown > store.recordBytesMax()) {
             throw new LimitExceededException("put " + key + " would grow the record to " + grown
                     + " bytes; limits.record is " + store.recordBytesMax() + " bytes");
         }

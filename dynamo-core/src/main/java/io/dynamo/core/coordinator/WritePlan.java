@@ -4,10 +4,8 @@ package io.dynamo.core.coordinator;
  * Holds the resolved options of a write (Dynamo §4.5).
  *
  * @param w the number of acknowledgements needed
- * @param pw the number of them that must come from primaries
+ * @param pw the number of them that must come from owners
  * @param durable the number of replicas that must have synced the write to disk
- * @param timeoutNanos the timeout of the whole request
- * @param trace whether to record its steps
  */
 public record WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace) {
 

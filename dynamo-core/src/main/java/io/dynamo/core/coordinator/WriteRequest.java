@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteRequest extends QuorumRequest {
 
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A node that joins is asked this often within the timeout, if no fallback can take its place. */
+    /** A joining node is asked this many times within the timeout, if no fallback can take its place. */
     private static final int JOINING_TRIES = 16;
     /** The part of the timeout for which owners are preferred to fallbacks: a node that forwards waits for an eighth. */
     private static final int OWNERS_FIRST = 16;
@@ -86,14 +86,14 @@ final class WriteRequest extends QuorumRequest {
 
     /** Returns whether enough replicas are linked. If not, the write fails before anything is minted. */
     boolean canReachEnough() {
-        return reachablePrimaries() >= lists.first().within(requiredPrimaries)
+        return reachableOwners() >= lists.first().within(requiredOwners)
                 && reachable() >= lists.first().within(required);
     }
 
-    private int reachablePrimaries() {
+    private int reachableOwners() {
         int reachable = 0;
         for (Peer peer : replicaPlan()) {
-            reachable += peer.isLinked() && isPrimary(peer) ? 1 : 0;
+            reachable += peer.isLinked() && isOwner(peer) ? 1 : 0;
         }
         return reachable;
     }
@@ -162,7 +162,7 @@ final class WriteRequest extends QuorumRequest {
     String detail(ReplicaCall call) {
         String version = call.peer.isSelf() ? "version " + dot : "";
         String entries = version.isEmpty() || forgotten.isEmpty() ? "" : ", forgot " + forgotten.entries() + " entries";
-        return version + entries + (call.peer == syncing ? (version.isEmpty() ? "" : ", ") + "is to sync it" : "");
+        return version + entries + (call.peer == syncing ? (version.isEmpty() ? "" : ", ") + "must sync it" : "");
     }
 
     private RecordPolicy policy() {
@@ -186,7 +186,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     void askSelf(ReplicaCall call) {
         selfCall = call;
-        call.hintFor = call.isPrimary ? List.of() : home.owners().ids(key);
+        call.hintFor = call.isOwner ? List.of() : home.owners().ids(key);
         if (isLocalDone) {
             completeSelf(call);
         }
@@ -207,7 +207,7 @@ final class WriteRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        if (!call.isPrimary && call.hintFor.isEmpty()) {
+        if (!call.isOwner && call.hintFor.isEmpty()) {
             call.hintFor = missing();
         }
         return new PutReplicaRequest(store.name(), key.key(), set, isSyncedBy(call.peer), forgotten, call.hintFor);
@@ -239,7 +239,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * A fallback counts in place of one owner, until that owner acknowledges: then the two copies are one, as the
+     * A fallback counts in place of one owner, until that owner acknowledges: then the two copies count as one, as the
      * fallback hands its copy off and deletes it (traps T15).
      */
     @Override
@@ -255,13 +255,13 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * Fallbacks count once no owner that is up has yet to answer, or after a moment. So while W owners are up, they have the
-     * write, and the next read finds it.
+     * Fallbacks count once all owners that are up have answered, or after a moment. So while W owners are up, they have
+     * the write, and the next read finds it.
      */
     @Override
     boolean isEnough() {
         for (PreferenceList list : lists.all()) {
-            if (countedPrimaries(list) < list.within(required)) {
+            if (countedOwners(list) < list.within(required)) {
                 return !isOwnerExpected() || elapsedNanos() >= patienceNanos();
             }
         }
@@ -270,7 +270,7 @@ final class WriteRequest extends QuorumRequest {
 
     private boolean isOwnerExpected() {
         for (ReplicaCall call : calls) {
-            if (call.isPrimary && call.isOpen() && call.peer.isUp()) {
+            if (call.isOwner && call.isOpen() && call.peer.isUp()) {
                 return true;
             }
         }
@@ -280,7 +280,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     long patienceNanos() {
         for (ReplicaCall call : calls) {
-            if (!call.isPrimary) {
+            if (!call.isOwner) {
                 return (deadlineNanos - startNanos) / OWNERS_FIRST;
             }
         }
@@ -288,8 +288,8 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * A small cluster has no fallback for nodes that join: its members own the key themselves. So a write that has the quorum
-     * of its first list waits within its timeout until these nodes have opened.
+     * A small cluster has no fallback for joining nodes: its members own the key themselves. So a write that has the
+     * quorum of its first list waits within its timeout until these nodes have opened.
      */
     @Override
     long againNanos() {
@@ -319,7 +319,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     private static Status stored(ReplicaCall call) {
-        return call.isPrimary ? Status.ACKNOWLEDGED : Status.HINTED;
+        return call.isOwner ? Status.ACKNOWLEDGED : Status.HINTED;
     }
 
     @Override
@@ -368,15 +368,15 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         int all = lists.first().within(required);
-        boolean lacksPrimaries = reachable() >= all;
-        int needed = lacksPrimaries ? lists.first().within(requiredPrimaries) : all;
-        String operation = describe() + (lacksPrimaries ? " with pw = " + needed : "") + " was not begun, as only "
-                + (lacksPrimaries ? reachablePrimaries() + " of its primaries" : reachable() + " of its replicas")
+        boolean lacksOwners = reachable() >= all;
+        int needed = lacksOwners ? lists.first().within(requiredOwners) : all;
+        String operation = describe() + (lacksOwners ? " with pw = " + needed : "") + " was not started, as only "
+                + (lacksOwners ? reachableOwners() + " of its owners" : reachable() + " of its replicas")
                 + " can be reached";
         QuorumException failure =
                 new QuorumException(operation, Outcome.NOT_APPLIED, needed, 0, unreachable, command.id());
         failed(failure);
-        tell(command.operation(), key, command.id());
+        emitDone(command.operation(), key, command.id());
         result.completeExceptionally(failure);
     }
 
@@ -394,7 +394,7 @@ final class WriteRequest extends QuorumRequest {
             syncUnlessSynced(dot);
             noteMissedWrites();
         }
-        tell(command.operation(), key, command.id());
+        emitDone(command.operation(), key, command.id());
     }
 
     /** Syncs the write on this node if the replica chosen for that has not acknowledged it. */
@@ -428,7 +428,7 @@ final class WriteRequest extends QuorumRequest {
         }
         if (!missed.isEmpty()) {
             home.handoffs().missed(key, missed);
-            missed.forEach(target -> home.handoffs().tellStored(key, target));
+            missed.forEach(target -> home.handoffs().emitStored(key, target));
         }
     }
 

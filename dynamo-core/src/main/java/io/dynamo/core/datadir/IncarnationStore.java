@@ -51,7 +51,6 @@ public final class IncarnationStore {
     /**
      * Starts the first incarnation of this process.
      *
-     * @param directory the id of the data directory
      * @return the store, once the incarnation is durable; fails with a {@link StorageException}
      */
     public static CompletableFuture<IncarnationStore> open(
@@ -131,11 +130,7 @@ public final class IncarnationStore {
         return problem;
     }
 
-    /**
-     * Ends the current incarnation after a failed commit, and tries every second to start a new one.
-     *
-     * @param cause the failure of the commit
-     */
+    /** Ends the current incarnation after a failed commit, and tries every second to start a new one. */
     public void end(StorageException cause) {
         current.set(null);
         problem = String.valueOf(cause.getMessage());
@@ -150,7 +145,7 @@ public final class IncarnationStore {
 
     private void renewed() {
         renewing.set(false);
-        // Another commit failed before renewing was reset, so its caller did not schedule a retry.
+        // Another commit failed before {@code renewing} was reset, so its caller did not schedule a retry.
         if (current.get() == null && renewing.compareAndSet(false, true)) {
             retryLater();
         }

@@ -17,14 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Stores to which node and cluster a data directory belongs, and checks it at every start. A random directory id tells
- * a wiped or copied directory from the one that the cluster knows (traps T5).
+ * Stores which node and cluster a data directory belongs to, and checks it at every start. A random directory id
+ * distinguishes a wiped or copied directory from the one that the cluster knows (traps T5).
  */
 public final class NodeIdentity {
 
     private static final String DIRECTORY = "directory";
     private static final String FORMAT = "format";
-    /** Rises with every change of what is stored, including the digest function. No other format is read. */
+    /** Incremented with every change to the stored data, including the digest function. No other format is read. */
     private static final String CURRENT_FORMAT = "1";
 
     private NodeIdentity() {}
@@ -33,8 +33,6 @@ public final class NodeIdentity {
      * Reads the identity, or writes it on first use. If the storage engine has lost synced data, also stores that
      * recovery is needed.
      *
-     * @param engine the storage
-     * @param runtime the random numbers for a new directory id
      * @param settings the settings that the identity must match
      * @return the directory id; fails with a {@link StorageException} if the directory has another format or
      *     belongs to another node or cluster, or if data is lost and there is no other member to copy it from

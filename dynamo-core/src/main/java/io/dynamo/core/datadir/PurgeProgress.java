@@ -12,7 +12,6 @@ import java.util.TreeMap;
  * number of a purge round, synced, before it agrees to it. So a disk whose number is lower than that of a committed
  * round is an old copy, and may contain records that all other replicas have purged.
  *
- * @param partition the partition
  * @param voted the number of the last round that this node has answered
  * @param untilMillis the time before which all records purged by that round were written
  * @param ordered the number of the last round whose commit this node has carried out

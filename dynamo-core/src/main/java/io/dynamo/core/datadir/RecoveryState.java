@@ -53,7 +53,7 @@ public final class RecoveryState {
 
         static final Progress DONE = new Progress(State.COMPLETE, new BitSet());
 
-        /** Returns the progress with other incomplete partitions. Without any, a loss of data is repaired. */
+        /** Returns the progress with other incomplete partitions. If there are none, recovery is complete. */
         Progress with(BitSet incomplete) {
             boolean isRepaired = incomplete.isEmpty() && (state == State.DATA_LOST || state == State.ROLLED_BACK);
             return isRepaired ? DONE : new Progress(state, incomplete);
@@ -116,8 +116,6 @@ public final class RecoveryState {
     /**
      * Reads the stored state. Directories of versions that did not store one need no recovery.
      *
-     * @param runtime the timers
-     * @param engine the storage
      * @throws StorageException if the storage cannot be read
      */
     public RecoveryState(NodeRuntime runtime, StorageEngine engine) {
@@ -138,7 +136,7 @@ public final class RecoveryState {
         return putUnknown(batch, new BitSet());
     }
 
-    /** Does the same for a node that joins the cluster, and has to copy the partitions that it is to own. */
+    /** Adds that state for a joining node, which has to copy the partitions that it will own. */
     public static WriteBatch putUnknown(WriteBatch batch, BitSet gained) {
         return MetaKey.RECOVERY.put(batch, new Progress(State.UNKNOWN, gained).bytes());
     }
@@ -156,7 +154,10 @@ public final class RecoveryState {
         return shown.lacks(partition);
     }
 
-    /** Returns whether incomplete partitions may lack data that this node had before, and not only data that it is to get. */
+    /**
+     * Returns whether incomplete partitions may lack data that this node had before, and not only data that it is
+     * gaining.
+     */
     public boolean isAfterLoss() {
         State state = shown.state();
         return state != State.FIRST_START && state != State.COMPLETE;
@@ -198,10 +199,11 @@ public final class RecoveryState {
     }
 
     /**
-     * Notes that this node is to own other partitions. Reads of the new ones are rejected until they were copied.
+     * Records that this node will own different partitions. Reads of the new ones are rejected until they have been
+     * copied.
      *
      * @param owned all partitions that it will own
-     * @param gained those of them that it does not own yet
+     * @param gained the ones that it does not own yet
      * @return whether the state is on disk; only then may other nodes learn of it
      */
     public boolean ownersChange(BitSet owned, BitSet gained) {
@@ -227,7 +229,6 @@ public final class RecoveryState {
      * directory.
      *
      * @param batch receives the change; if it is lost, the members are asked again
-     * @return the batch
      */
     public WriteBatch putFirstStart(WriteBatch batch) {
         Progress before = reached();
@@ -259,7 +260,6 @@ public final class RecoveryState {
      * Starts recovery because a member knows an earlier directory of this node. Does nothing if recovery was already
      * done once.
      *
-     * @param partitions the partitions to recover
      * @return whether the state is on disk; only then may the node link to that member
      */
     public boolean markDataLost(BitSet partitions) {
@@ -281,7 +281,6 @@ public final class RecoveryState {
      * Starts recovery because the directory is an old copy of itself, or old in some partitions. Applies in every
      * state, and adds to the partitions that are already incomplete.
      *
-     * @param partitions the partitions to recover
      * @return whether the state is on disk
      */
     public boolean markRolledBack(BitSet partitions) {
@@ -300,10 +299,9 @@ public final class RecoveryState {
     }
 
     /**
-     * Does the same as {@link #markRolledBack}, but no partition counts as recovered until {@link #resume}: old records
-     * of these partitions are about to be deleted.
+     * Like {@link #markRolledBack}, but no partition counts as recovered until {@link #resume}: old records of these
+     * partitions are about to be deleted.
      *
-     * @param partitions the partitions to recover
      * @return whether the state is on disk
      */
     public boolean markRolledBackAndPause(BitSet partitions) {

@@ -25,7 +25,7 @@ final class RolledBackStorage {
             return CompletableFuture.completedFuture(directory);
         }
         MetaStore meta = new MetaStore(engine);
-        if (StoredClusterState.read(meta, settings).present().size() == 1) {
+        if (StoredClusterState.read(meta, settings).currentIds().size() == 1) {
             return CompletableFuture.failedFuture(new StorageException(
                     found + "; there is no other member to copy it from: restore the missing files or a backup", null));
         }

@@ -13,14 +13,13 @@ import java.nio.ByteBuffer;
  *
  * @param startedMillis when the last incarnation on the directory had started; 0 if there was none
  * @param commits the synced commits up to then, as {@link StorageEngine#durableSequence} counts them
- * @param untoldMillis the {@code startedMillis} of an earlier process whose checkpoint was not acknowledged by all
+ * @param earlierMillis the {@code startedMillis} of an earlier process whose checkpoint was not acknowledged by all
  *     members; 0 if there is none
- * @param untoldCommits the {@code commits} of that checkpoint
  * @param sinceMillis when that earlier process started: states that members have seen since then are no sign of an old
  *     copy
  */
 public record StartupCheckpoint(
-        long startedMillis, long commits, long untoldMillis, long untoldCommits, long sinceMillis) {
+        long startedMillis, long commits, long earlierMillis, long earlierCommits, long sinceMillis) {
 
     /** No checkpoint: not read yet, or acknowledged by all members. */
     public static final StartupCheckpoint NOTHING = new StartupCheckpoint(0, 0, 0, 0, 0);
@@ -33,11 +32,11 @@ public record StartupCheckpoint(
      * @throws io.dynamo.spi.StorageException if the storage cannot be read
      */
     static StartupCheckpoint of(StorageEngine engine, long lastStartedMillis) {
-        byte[] untold = new MetaStore(engine).get(MetaKey.CHECKPOINT);
-        if (untold == null) {
+        byte[] earlier = new MetaStore(engine).get(MetaKey.CHECKPOINT);
+        if (earlier == null) {
             return new StartupCheckpoint(lastStartedMillis, engine.durableSequence(), 0, 0, 0);
         }
-        ByteBuffer in = ByteBuffer.wrap(untold);
+        ByteBuffer in = ByteBuffer.wrap(earlier);
         return new StartupCheckpoint(
                 lastStartedMillis, engine.durableSequence(), in.getLong(), in.getLong(), in.getLong());
     }
@@ -63,7 +62,7 @@ public record StartupCheckpoint(
     }
 
     /** Deletes the stored checkpoint, after all members have acknowledged it. */
-    public static WriteBatch told(WriteBatch batch) {
+    public static WriteBatch acknowledged(WriteBatch batch) {
         return MetaKey.CHECKPOINT.delete(batch);
     }
 }

@@ -12,11 +12,11 @@ import java.util.List;
 
 /**
  * The cluster state in a data directory. The first one follows from {@code cluster.members} and is not stored. Once
- * members have changed, the configured ones count no more.
+ * members have changed, the configured ones no longer count.
  */
 public final class StoredClusterState {
 
-    // Stands there instead of the number of a state.
+    // Stored in place of a state's number.
     private static final long RETURNING = -1;
 
     private StoredClusterState() {}
@@ -36,7 +36,7 @@ public final class StoredClusterState {
         }
     }
 
-    /** Returns whether this node has deleted what it stored of keys that it does not own in the state with this number. */
+    /** Returns whether this node has deleted its unowned data in the state with this number. */
     public static boolean isClean(MetaStore meta, long number) {
         byte[] since = meta.get(MetaKey.CLEAN_SINCE);
         return since != null && ByteBuffer.wrap(since).getLong() == number;
@@ -48,7 +48,7 @@ public final class StoredClusterState {
                 ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    /** Returns whether this node has returned to its cluster, and may have records that nobody else has. */
+    /** Returns whether this node has returned to its cluster, and may have records that no other node has. */
     public static boolean isReturning(MetaStore meta) {
         return isClean(meta, RETURNING);
     }

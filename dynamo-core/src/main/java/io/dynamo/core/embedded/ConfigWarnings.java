@@ -16,7 +16,6 @@ final class ConfigWarnings {
     /**
      * Returns the warnings for a node.
      *
-     * @param settings the settings of the node
      * @param bound the address at which it listens
      * @param isInMemory whether its storage engine has no disk
      */
@@ -29,7 +28,7 @@ final class ConfigWarnings {
         return warnings;
     }
 
-    /** Warns if other nodes use another port. This is no error, as a network may map ports. */
+    /** Warns if other nodes use another port. This is not an error, as a network may map ports. */
     private static void ports(NodeSettings settings, Address bound, List<String> warnings) {
         List<Member> members = settings.cluster().members();
         for (Member member : members) {
@@ -42,7 +41,9 @@ final class ConfigWarnings {
         }
     }
 
-    /** Warns if a store asks for synced writes. This is no error, as one configuration may serve several engines. */
+    /**
+     * Warns if a store asks for synced writes. This is not an error, as one configuration may serve several engines.
+     */
     private static void durability(String name, StoreSettings store, List<String> warnings) {
         String chosen = store.durability()
                 .filter(durability -> durability != StoreDurability.BUFFERED)

@@ -41,7 +41,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     private final NodeCore core;
     private final AtomicInteger plans = new AtomicInteger();
-    // Fails when the node is closed: nobody would tell of the end of a change then.
+    // Fails when the node is closed: it would never learn that a change has ended.
     private final CompletableFuture<Membership> closed = new CompletableFuture<>();
 
     EmbeddedAdmin(NodeCore core) {
@@ -63,7 +63,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                     "node " + core.id() + " is computing " + PLANS_MAX + " plans already: try again in a second",
                     Duration.ofSeconds(1)));
         }
-        // Not on the caller's thread, which may be one of the network: choosing the next owners can take seconds.
+        // Not on the caller's thread, which may be a network thread: choosing the next owners can take seconds.
         return unlessClosed(CompletableFuture.supplyAsync(
                         () -> successor(core.membership().state(), change),
                         core.runtime().callbacks())
@@ -131,7 +131,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 state.latest().members().stream().map(RingMember::id).toList();
         return change.kind() == MemberChange.Kind.REPLACE
                 && next.contains(change.node())
-                && !state.present().contains(change.successor())
+                && !state.currentIds().contains(change.successor())
                 && next.size() < state.latest().partitions()
                 && new Quorums(settings(), state.latest()).all().stream().anyMatch(quorum -> quorum.w() >= next.size());
     }
@@ -141,7 +141,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 closed, Function.identity(), core.runtime().callbacks());
     }
 
-    /** Refuses a join that would be refused to the node. One that has begun is possible. */
+    /** Refuses a join that the seeds would refuse. A join that has already begun is accepted. */
     private void check(MemberChange join) {
         ClusterState state = core.membership().state();
         ClusterState.Member member = state.member(join.node());
@@ -183,7 +183,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
         }
     }
 
-    /** Ends the waiting for changes. */
+    /** Stops waiting for changes. */
     void close() {
         closed.completeExceptionally(unfinished("is closed"));
     }
@@ -199,7 +199,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     private IllegalStateException unfinished(String why) {
         return new IllegalStateException(
-                "node " + core.id() + " " + why + "; the change may go on: see members() of another node");
+                "node " + core.id() + " " + why + "; the change may continue: see members() of another node");
     }
 
     private ClusterState successor(ClusterState state, ClusterChange change) {
@@ -216,14 +216,15 @@ final class EmbeddedAdmin implements ClusterAdmin {
         return state.quorum(shown(state).quorum(wanted.store()), wanted);
     }
 
-    /** Returns the next state; the present one if the change has begun before, so that a command may be repeated. */
+    /** Returns the next state; the current one if the change has already begun, so that a command may be repeated. */
     private static ClusterState successor(ClusterState state, MemberChange change) {
         ClusterState.Member member = state.member(change.node());
         boolean isRepeated = member != null
                 && switch (change.kind()) {
                     case LEAVE -> member.standing() != Standing.JOINED;
                     case REPLACE ->
-                        member.standing() != Standing.JOINED && state.present().contains(change.successor());
+                        member.standing() != Standing.JOINED
+                                && state.currentIds().contains(change.successor());
                     case REMOVE -> member.standing() == Standing.REMOVED;
                     case JOIN, ABORT -> false;
                 };
@@ -257,7 +258,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
         }
     }
 
-    /** A node stops before it uses a state in which it is no member, so it knows only the one before. */
+    /** A node stops before it uses a state in which it is not a member, so it knows only the previous one. */
     private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
         ClusterState state = core.membership().state();
         Membership last = shown(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);

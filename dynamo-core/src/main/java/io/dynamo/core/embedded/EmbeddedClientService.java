@@ -54,10 +54,10 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public RingView ring() {
-        List<ClusterState.Member> present = core.membership().state().members().stream()
+        List<ClusterState.Member> current = core.membership().state().members().stream()
                 .filter(member -> member.standing() != ClusterState.Standing.REMOVED && !member.isExpected())
                 .toList();
-        List<String> ids = present.stream().map(ClusterState.Member::id).toList();
+        List<String> ids = current.stream().map(ClusterState.Member::id).toList();
         RoutingTable routing = core.routing();
         List<List<Integer>> lists = new ArrayList<>(core.partitions());
         for (int partition = 0; partition < core.partitions(); partition++) {
@@ -66,7 +66,7 @@ final class EmbeddedClientService implements ClientService {
                     .map(ids::indexOf)
                     .toList());
         }
-        List<Member> members = present.stream()
+        List<Member> members = current.stream()
                 .map(member -> new Member(member.id(), member.address(), member.zone()))
                 .toList();
         List<StoreView> views =

@@ -80,7 +80,7 @@ final class EmbeddedCluster implements LocalCluster {
                 start(openers.get(i), endpoints.get(i));
             }
         } catch (RuntimeException | Error e) {
-            // Also those whose node was not opened yet.
+            // Includes the transports of nodes that have not been opened yet.
             endpoints.forEach(endpoint -> endpoint.transport().close());
             throw e;
         }
@@ -99,7 +99,7 @@ final class EmbeddedCluster implements LocalCluster {
         return node;
     }
 
-    /** Opens the storage of a node, or returns what it has kept in memory. */
+    /** Opens the storage of a node, or returns the engine that it has kept in memory. */
     private StorageEngine storage(String id, NodeOpener opener) {
         StorageEngine kept = memories.get(id);
         StorageEngine engine = kept != null ? kept : opener.openEngine();
@@ -175,7 +175,7 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public DynamoNode node(String id) {
         Objects.requireNonNull(id, "id");
-        String name = present(id);
+        String name = currentId(id);
         EmbeddedNode node = running.get(name);
         if (node == null) {
             throw new IllegalStateException("node " + name + " is killed; restart it first");
@@ -194,7 +194,7 @@ final class EmbeddedCluster implements LocalCluster {
         EmbeddedNode node = running.get(known(id));
         if (node != null) {
             node.kill();
-            // Only now: kill() throws on the node's own threads, and the node then runs on.
+            // Only now: kill() throws on the node's own threads, and the node then keeps running.
             running.remove(node.id(), node);
         }
     }
@@ -202,7 +202,7 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public DynamoNode restart(String id) {
         Objects.requireNonNull(id, "id");
-        String name = present(id);
+        String name = currentId(id);
         if (running.containsKey(name)) {
             throw new IllegalStateException("node " + name + " is running; kill it first");
         }
@@ -214,19 +214,19 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     /**
-     * Waits until a node is ready. It cannot be while other nodes of this cluster are stopped: then it waits until the
-     * node serves, and not for others if none runs.
+     * Waits until a node is ready. While other nodes are stopped it cannot be ready, so this waits only until it
+     * serves. If no other node runs, it does not wait for a link.
      */
     private void awaitReady(EmbeddedNode node) {
-        int present = members.size() - removed.size();
-        if (running.size() == present) {
+        int current = members.size() - removed.size();
+        if (running.size() == current) {
             Readiness.await(node, node.runtime(), READY_LIMIT, Health::ready);
             return;
         }
-        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == 1 ? 0 : present - 1);
+        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == 1 ? 0 : current - 1);
     }
 
-    private String present(String id) {
+    private String currentId(String id) {
         String name = known(id);
         if (removed.contains(name)) {
             throw new IllegalStateException("node " + name + " was removed; add() starts a new one, with another id");
@@ -246,7 +246,7 @@ final class EmbeddedCluster implements LocalCluster {
     @Override
     public DynamoNode add() {
         if (members.size() == NODES_MAX) {
-            throw new IllegalStateException("the cluster has had " + NODES_MAX + " nodes; that is the most");
+            throw new IllegalStateException("the cluster has had " + NODES_MAX + " nodes; that is the maximum");
         }
         if (running.isEmpty()) {
             throw new IllegalStateException("all nodes are killed; restart one that the new node can ask");
@@ -282,10 +282,10 @@ final class EmbeddedCluster implements LocalCluster {
                             other.admin().change(isRunning ? MemberChange.leave(name) : MemberChange.remove(name)),
                             CHANGE_LIMIT.toNanos());
         } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted while node " + name + " was leaving; it goes on", e);
+            throw new IllegalStateException("interrupted while node " + name + " was leaving; it is still leaving", e);
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "node " + name + " has not left within " + CHANGE_LIMIT + "; it goes on", e);
+                    "node " + name + " has not left within " + CHANGE_LIMIT + "; it is still leaving", e);
         }
         removed.add(name);
         kill(name);

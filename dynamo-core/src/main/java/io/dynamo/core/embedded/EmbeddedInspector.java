@@ -25,12 +25,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Shows tools what one node knows and stores. Thread: any. */
+/** Exposes the state and data of one node to tools. Thread: any. */
 final class EmbeddedInspector implements NodeInspector {
 
     private static final int LEAVES_MAX = 100;
 
-    /** The most digests that the lane reads at once to build a tree: about a millisecond. */
+    /** The maximum number of digests that the lane reads at once to build a tree: about a millisecond. */
     private static final int BUILD_MAX = 2_048;
 
     private final NodeCore core;
@@ -45,7 +45,7 @@ final class EmbeddedInspector implements NodeInspector {
         List<String> owners = IntStream.range(0, core.partitions())
                 .mapToObj(partition -> routing.preferenceList(partition)[0].id())
                 .toList();
-        return new Placement(core.membership().state().present(), owners);
+        return new Placement(core.membership().state().currentIds(), owners);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class EmbeddedInspector implements NodeInspector {
         Objects.requireNonNull(store, "store");
         TreeNodeId node = treeNode(partition, path);
         return outside(core.read(partition, data -> {
-            // One pass counts the records, the next one adds them. A larger tree needs more questions, or a comparison.
+            // One pass counts the records, the next one adds them. A larger tree needs more calls, or a comparison.
             for (int pass = 0; pass < 2 && data.trees().isToBeBuilt(partition); pass++) {
                 data.trees().build(partition, BUILD_MAX);
             }
@@ -157,7 +157,7 @@ final class EmbeddedInspector implements NodeInspector {
                 return;
             }
             if (isBusy && ++tries < TRIES_MAX) {
-                // A tree has to be built first, which the question has begun.
+                // A tree has to be built first, which this call has started.
                 isBusy = false;
                 ended = 0;
                 core.runtime().schedule(AGAIN_NANOS, this::start);
@@ -167,7 +167,7 @@ final class EmbeddedInspector implements NodeInspector {
         }
     }
 
-    /** The application continues on a thread for its code, and never on a lane. */
+    /** The application continues on a callback thread, never on a lane. */
     private <T> CompletionStage<T> outside(CompletableFuture<T> answer) {
         return answer.thenApplyAsync(Function.identity(), core.runtime().callbacks());
     }

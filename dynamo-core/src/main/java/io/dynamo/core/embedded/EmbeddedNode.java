@@ -46,9 +46,6 @@ public final class EmbeddedNode implements DynamoNode {
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /**
-     * Creates the node.
-     *
-     * @param core the started node
      * @param release closes its storage, transport and threads
      */
     public EmbeddedNode(NodeCore core, Runnable release) {
@@ -81,7 +78,7 @@ public final class EmbeddedNode implements DynamoNode {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // a wrong codec shows itself as a ValueException that names the store
+    @SuppressWarnings("unchecked") // a wrong codec shows up as a ValueException that names the store
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
@@ -135,20 +132,12 @@ public final class EmbeddedNode implements DynamoNode {
         return admin;
     }
 
-    /**
-     * Returns the counters of requests and background work.
-     *
-     * @return the counters since the start
-     */
+    /** Returns the counters of requests and background work. */
     public NodeStats.Figures figures() {
         return core.figures();
     }
 
-    /**
-     * Returns the number of hints and missed writes, by target.
-     *
-     * @return the present numbers
-     */
+    /** Returns the number of hints and missed writes, by target. */
     public HintQuota.Figures hints() {
         return core.hints();
     }
@@ -167,14 +156,14 @@ public final class EmbeddedNode implements DynamoNode {
         return core.membership().isTaken();
     }
 
-    /** Returns for each member the number of partitions in which tombstones cannot be purged before it answers. */
+    /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
     Map<String, Integer> purgeBlocked() {
         return core.purgeBlocked();
     }
 
     /** Returns the ids of the other members. */
     List<String> members() {
-        return core.membership().state().present().stream()
+        return core.membership().state().currentIds().stream()
                 .filter(member -> !member.equals(id()))
                 .toList();
     }

@@ -19,7 +19,7 @@ final class EmbeddedSubscription implements EventSubscription {
         this.queue = queue;
     }
 
-    /** The first event is read on the key's lane, so that none that follows is older. */
+    /** The first event is read on the key's lane, so that no later event is older. */
     @Override
     public void watch(String store, String key) {
         Objects.requireNonNull(store, "store");
@@ -27,7 +27,7 @@ final class EmbeddedSubscription implements EventSubscription {
         StoredKey placed = place(store, key);
         queue.watch(placed.toString(), placed.bytes());
         var unused = core.read(placed.partition(), data -> {
-            queue.tell((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
+            queue.emit((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
             return placed;
         });
     }

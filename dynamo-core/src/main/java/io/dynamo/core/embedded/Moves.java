@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What moves from one placement to the next. Stores with the same N, before and after, move together. */
+/**
+ * Computes the data that moves from one placement to the next. Stores with the same N, before and after, move together.
+ */
 final class Moves {
 
     private record Replicas(int before, int after) {}
@@ -61,14 +63,14 @@ final class Moves {
         stores.keySet().forEach(replicas -> means.put(replicas, mean(sizes, replicas)));
         List<Move> moves = new ArrayList<>();
         for (int partition = 0; partition < from.partitions(); partition++) {
-            SizeResponse told = sizes.get(partition);
+            SizeResponse reported = sizes.get(partition);
             for (Map.Entry<Replicas, List<String>> group : stores.entrySet()) {
                 Replicas replicas = group.getKey();
-                List<String> present = owners(from, partition, replicas.before());
+                List<String> current = owners(from, partition, replicas.before());
                 List<String> next = owners(to, partition, replicas.after());
-                if (!present.equals(next)) {
-                    Size size = told == null ? means.getOrDefault(replicas, Size.NONE) : size(told, replicas);
-                    moves.add(new Move(partition, group.getValue(), present, next, size.keys(), size.bytes()));
+                if (!current.equals(next)) {
+                    Size size = reported == null ? means.getOrDefault(replicas, Size.NONE) : size(reported, replicas);
+                    moves.add(new Move(partition, group.getValue(), current, next, size.keys(), size.bytes()));
                 }
             }
         }
@@ -76,7 +78,9 @@ final class Moves {
     }
 
     private Size mean(Map<Integer, SizeResponse> sizes, Replicas replicas) {
-        Size all = sizes.values().stream().map(told -> size(told, replicas)).reduce(Size.NONE, Size::plus);
+        Size all = sizes.values().stream()
+                .map(reported -> size(reported, replicas))
+                .reduce(Size.NONE, Size::plus);
         int count = Math.max(1, sizes.size());
         return new Size(all.keys() / count, all.bytes() / count);
     }

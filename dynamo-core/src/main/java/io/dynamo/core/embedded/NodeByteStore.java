@@ -170,7 +170,7 @@ final class NodeByteStore implements ByteStore {
                 : page.length < Integer.BYTES ? -1 : ByteBuffer.wrap(page).getInt();
         if (partition < 0 || partition >= node.partitions()) {
             throw new IllegalArgumentException(
-                    "page (" + page.length + " bytes) is not valid; allowed: empty, or next_page of the page before");
+                    "page (" + page.length + " bytes) is not valid; allowed: empty, or next_page of the previous page");
         }
         byte[] after = Arrays.copyOfRange(page, Math.min(Integer.BYTES, page.length), page.length);
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
@@ -201,7 +201,7 @@ final class NodeByteStore implements ByteStore {
                         node.runtime().answers());
     }
 
-    /** Converts a result. A request whose caller gives up goes on, and still counts towards the limit of the node. */
+    /** Converts a result. A request whose caller gives up continues, and still counts towards the limit of the node. */
     private <T, R> CompletableFuture<R> converted(
             CompletableFuture<T> request, Function<T, R> convert, Runnable abandoned) {
         CompletableFuture<R> result = new CompletableFuture<>() {

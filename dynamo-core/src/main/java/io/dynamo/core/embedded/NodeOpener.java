@@ -84,7 +84,7 @@ final class NodeOpener {
         return prepare(config, network, true);
     }
 
-    /** Does the same for a node that is the only one of its cluster in this process. */
+    /** Prepares a node that is the only one of its cluster in this process. */
     static NodeOpener prepareAlone(DynamoConfig config) {
         return prepare(config, new InProcessNetwork(), false);
     }
@@ -250,7 +250,7 @@ final class NodeOpener {
         }
     }
 
-    /** Returns what a node has waited for that did not start in time. */
+    /** Describes what a node that did not start in time was waiting for. */
     private String silence(BoundTransport endpoint, StorageEngine engine) {
         List<Address> seeds = settings.cluster().seeds();
         if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {

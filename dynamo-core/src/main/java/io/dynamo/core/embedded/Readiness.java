@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits until a new node can reach a quorum, and one other member has accepted its handshake. A node that lost its data
- * must not serve reads before another member could tell it so.
+ * must not serve reads before another member could report the loss.
  *
  * <p>After the time limit the node serves anyway, as the first node of a stopped cluster finds no other. It fails only
  * if the cluster refused it, for example because another node with its id may still run.
@@ -41,8 +41,8 @@ public final class Readiness {
     }
 
     /**
-     * Waits until a node that joins has a link to every member. Without a link to an owner, it would take the "not found" of
-     * another node for an answer.
+     * Waits until a joining node has a link to every member. Without a link to an owner, it would take the "not found"
+     * of another node for an answer.
      */
     static void awaitAllLinks(EmbeddedNode node, NodeRuntime runtime, Duration limit) {
         await(
@@ -52,7 +52,7 @@ public final class Readiness {
                 health -> health.serving() && health.missing().isEmpty());
     }
 
-    /** Does the same, but waits until a condition holds. */
+    /** Waits in the same way until a condition holds. */
     static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, Predicate<Health> enough) {
         CompletableFuture<Health> decided = new CompletableFuture<>();
         check(node, runtime, runtime.nanoTime() + limit.toNanos(), enough, decided);

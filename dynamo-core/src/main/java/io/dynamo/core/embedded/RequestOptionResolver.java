@@ -58,7 +58,7 @@ final class RequestOptionResolver {
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
     }
 
-    /** While the owners change, a write needs the larger W: it counts for both. */
+    /** While the owners change, a write needs the larger W: it counts for both the current and the next owners. */
     WritePlan write(RequestOptions options, long timeoutNanos) {
         RoutingTable routing = node.routing();
         StoreQuorum now = routing.quorum(store);
@@ -103,7 +103,7 @@ final class RequestOptionResolver {
         return named != null ? named : configured(field, otherwise);
     }
 
-    /** Returns what the request or its profile says; null if neither says anything. */
+    /** Returns the number that the request or its profile sets; null if neither does. */
     private <T> @Nullable T named(
             @Nullable T option, RequestOptions options, Function<RequestDefaults, Optional<T>> field) {
         if (option != null || options.profile() == null) {

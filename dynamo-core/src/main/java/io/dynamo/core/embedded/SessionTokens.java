@@ -21,8 +21,8 @@ final class SessionTokens {
     }
 
     /**
-     * Returns the guarantee of a token. A token is as old as the newest write that it has seen. After {@code
-     * session.lifetime} that write may be purged, so a read could wait for it for ever. In a younger token, only
+     * Returns the guarantee of a token. A token is as old as the newest write that it has seen. After
+     * {@code session.lifetime} that write may be purged, so a read could wait for it forever. In a younger token, only
      * entries of ended incarnations may have been pruned.
      */
     SessionGuarantee of(Context token, String store, byte[] key) {
@@ -36,7 +36,8 @@ final class SessionTokens {
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
         long newestMillis = HybridClock.millis(seen.highestTimestamp());
-        // A wrong clock tells no age: such a token must not be waited for after its writes may have been purged.
+        // A timestamp from a wrong clock gives no age, and a read must not wait for such a token after its writes may
+        // have been purged.
         boolean isFromTheFuture = newestMillis
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
         boolean isExpired = newestMillis != 0 && newestMillis < lifetimeStartMillis || isFromTheFuture;

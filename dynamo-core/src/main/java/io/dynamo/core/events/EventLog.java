@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the log lines about events that an operator should know of.
  *
- * <p>Thread: the one that tells the event. Only the control lane tells of members.
+ * <p>Thread: the one that emits the event. Only the control lane emits member events.
  */
 public final class EventLog {
 
@@ -26,7 +26,7 @@ public final class EventLog {
     // The latest suspicions of each member.
     private final Map<String, Deque<Long>> latest = new TreeMap<>();
 
-    /** Creates the log of a node; {@code runtime} has its clock. */
+    /** Creates the log of a node; {@code runtime} provides the clock. */
     public EventLog(NodeRuntime runtime) {
         this.runtime = runtime;
     }

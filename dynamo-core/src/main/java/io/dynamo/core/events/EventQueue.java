@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the events for one listener until it takes them, one at a time. A listener that is too slow loses events and is told
- * how many.
+ * Holds the events for one listener until it takes them, one at a time. A listener that is too slow loses events and
+ * receives their count.
  *
  * <p>Thread: any.
  */
@@ -25,10 +25,10 @@ public final class EventQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventQueue.class);
 
-    /** The most events that wait for a listener. */
+    /** The maximum number of events that wait for a listener. */
     static final int WAITING_MAX = 8_192;
 
-    /** After so many events the listener's thread serves other callbacks first. */
+    /** After this many events the listener's thread serves other callbacks first. */
     private static final int CALLS_PER_TURN = 64;
 
     private final EventSink sink;
@@ -47,12 +47,12 @@ public final class EventQueue {
         this.executor = executor;
     }
 
-    /** Tells this listener alone. */
-    public void tell(EventSink.Maker<?> event) {
+    /** Queues an event for this listener alone. */
+    public void emit(EventSink.Maker<?> event) {
         add(sink.make(event));
     }
 
-    /** Adds an event, or counts it as lost if too many wait. */
+    /** Adds an event, or counts it as lost if too many are waiting. */
     void add(NodeEvent event) {
         if (isClosed) {
             return;
@@ -61,14 +61,14 @@ public final class EventQueue {
             lost.incrementAndGet();
             return;
         }
-        tellLost();
+        emitLost();
         count.incrementAndGet();
         waiting.add(event);
         run();
     }
 
     /** The listener learns of a loss where it happened: before the first event after it. */
-    private void tellLost() {
+    private void emitLost() {
         long missed = lost.get() == 0 ? 0 : lost.getAndSet(0);
         if (missed > 0) {
             count.incrementAndGet();
@@ -86,7 +86,7 @@ public final class EventQueue {
         for (int calls = 0; calls < CALLS_PER_TURN; calls++) {
             NodeEvent event = waiting.poll();
             if (event == null) {
-                tellLost();
+                emitLost();
                 break;
             }
             count.decrementAndGet();
@@ -105,7 +105,7 @@ public final class EventQueue {
         try {
             listener.accept(event);
         } catch (RuntimeException | Error e) {
-            LOG.warn("node {}: a listener failed on {}; it gets the next event all the same", event.node(), event, e);
+            LOG.warn("node {}: a listener failed on {}; it still gets the next event", event.node(), event, e);
         }
     }
 
@@ -135,7 +135,7 @@ public final class EventQueue {
         return watched.containsKey(key);
     }
 
-    /** Calls the listener no more, except for an event that it is about to get. */
+    /** Stops calling the listener, except for an event that it is about to get. */
     public void close() {
         isClosed = true;
         sink.remove(this);

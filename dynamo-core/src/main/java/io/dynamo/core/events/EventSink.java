@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Passes the events of one node on: at once to the node's own subscribers, its counters and log lines; through a queue to the
- * listeners of the application. An event that nobody wants is not made.
+ * Delivers the events of one node: directly to its own subscribers (counters and log lines), and through a queue to the
+ * application's listeners. An event without a subscriber is never created.
  *
  * <p>Thread: any.
  */
@@ -26,7 +26,7 @@ public final class EventSink {
     private final List<Subscriber<?>> subscribers = new ArrayList<>();
     private final AtomicReference<List<EventQueue>> queues = new AtomicReference<>(List.of());
 
-    /** Makes an event, given the id of the node and the time. */
+    /** Creates an event, given the id of the node and the time. */
     @FunctionalInterface
     public interface Maker<E extends NodeEvent> {
         E make(String node, Instant at);
@@ -41,31 +41,25 @@ public final class EventSink {
         }
     }
 
-    /**
-     * Begins without subscribers and listeners.
-     *
-     * @param node the node's id
-     * @param runtime its clock, and the threads for listeners
-     */
     public EventSink(String node, NodeRuntime runtime) {
         this.node = node;
         this.runtime = runtime;
     }
 
     /**
-     * Adds a part of the node that wants events of one type. It is called by the thread that tells them, so it must be quick.
-     * To be called before the node starts.
+     * Subscribes a part of the node to events of one type. The subscriber runs on the emitting thread, so it must be
+     * quick. Call this before the node starts.
      */
     public <E extends NodeEvent> void subscribe(Class<E> type, Consumer<E> subscriber) {
         subscribers.add(new Subscriber<>(type, subscriber));
     }
 
     /**
-     * Returns whether anybody wants events of a type. {@link #tell} asks this itself. Only who collects something for an event
-     * asks before.
+     * Returns whether events of a type have a subscriber. {@link #emit} checks this itself; call it only to avoid
+     * collecting data for an event.
      */
     public boolean isHeard(Class<? extends NodeEvent> type) {
-        // Each request asks this: an iterator would be garbage.
+        // Every request calls this: an iterator would be garbage.
         for (int i = 0; i < subscribers.size(); i++) {
             if (subscribers.get(i).type() == type) {
                 return true;
@@ -74,7 +68,7 @@ public final class EventSink {
         return !all().isEmpty();
     }
 
-    /** Returns whether anybody watches any key. */
+    /** Returns whether any key is watched. */
     public boolean isWatching() {
         return !all().isEmpty() && all().stream().anyMatch(EventQueue::isWatching);
     }
@@ -87,11 +81,11 @@ public final class EventSink {
     }
 
     /**
-     * Tells everybody who wants events of this type.
+     * Emits an event to the subscribers of its type.
      *
-     * @return whether there was anybody
+     * @return whether there was a subscriber
      */
-    public <E extends NodeEvent> boolean tell(Class<E> type, Maker<E> event) {
+    public <E extends NodeEvent> boolean emit(Class<E> type, Maker<E> event) {
         if (!isHeard(type)) {
             return false;
         }
@@ -102,11 +96,11 @@ public final class EventSink {
     }
 
     /**
-     * Tells the listeners that watch a key.
+     * Emits an event to the listeners that watch a key.
      *
      * @param key the store's name, a slash and the key
      */
-    public void tellWatchers(String key, Maker<?> event) {
+    public void emitToWatchers(String key, Maker<?> event) {
         for (EventQueue queue : all()) {
             if (queue.watches(key)) {
                 queue.add(make(event));

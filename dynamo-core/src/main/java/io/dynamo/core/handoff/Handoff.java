@@ -109,7 +109,6 @@ public final class Handoff {
 
     private record RecoveringPartition(String target, int partition) {}
 
-    /** Creates the handoff of a lane. */
     public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter) {
         this.services = services;
         this.pending = pending;
@@ -191,7 +190,10 @@ public final class Handoff {
         return sinceMillis != 0 && services.runtime().wallMillis() - sinceMillis > ageMaxMillis;
     }
 
-    /** Returns whether there is a reachable node with records to deliver, or will be, as their target was removed. */
+    /**
+     * Returns whether there is a reachable node with records to deliver, or there will be one because their target was
+     * removed.
+     */
     private boolean isAnyTargetReachable() {
         return reachable().stream().anyMatch(target -> pending.countFor(target) > 0)
                 || pending.isAnyForOthersThan(members());
@@ -240,7 +242,7 @@ public final class Handoff {
         }
     }
 
-    /** The owners have changed during the round. What it has not delivered waits for one that knows the next owners. */
+    /** The owners have changed during the round. Undelivered records wait for a round that knows the next owners. */
     private void abandonRound() {
         page.forEach(delivery -> delivery.page().delivered());
         page.clear();
@@ -274,36 +276,36 @@ public final class Handoff {
         }
     }
 
-    /** Removes what was delivered: the owner from the hint's targets, or the missed write. */
+    /** After a delivery, removes the owner from the hint's targets, or removes the missed write. */
     void ended(HandoffRequest request, Ending ending) {
         open.remove(request);
         request.page.delivered();
         if (ending == Ending.FAILED) {
-            tellRefused(request, "no answer, or a refusal");
+            emitRefused(request, "no answer, or a refusal");
             backOff(request.target);
         } else if (ending == Ending.KEPT) {
-            tellRefused(request, "it is recovering, and may lose the write again");
+            emitRefused(request, "it is recovering, and may lose the write again");
             recovering.add(new RecoveringPartition(
                     request.target.id(), request.item.key().partition()));
         } else if (request.placement == routing().digest() && pending.handedOver(request.item, request.target.id())) {
-            tellDelivered(request);
+            emitDelivered(request);
         }
         sendNext();
     }
 
-    private void tellDelivered(HandoffRequest request) {
+    private void emitDelivered(HandoffRequest request) {
         StoredKey key = request.item.key();
         services.events()
-                .tell(
+                .emit(
                         HintDelivered.class,
                         (node, at) ->
                                 new HintDelivered(node, at, key.store(), RecordEvents.text(key), request.target.id()));
     }
 
-    private void tellRefused(HandoffRequest request, String reason) {
+    private void emitRefused(HandoffRequest request, String reason) {
         StoredKey key = request.item.key();
         services.events()
-                .tell(
+                .emit(
                         HintRefused.class,
                         (node, at) -> new HintRefused(
                                 node, at, key.store(), RecordEvents.text(key), request.target.id(), reason));
@@ -324,7 +326,7 @@ public final class Handoff {
                         && request.item.key().equals(delivery.item().key()));
     }
 
-    /** Reads the next records; returns false at the end of the round, or if they cannot be read at present. */
+    /** Reads the next records; returns false at the end of the round, or if they cannot be read right now. */
     private boolean readPage() {
         try {
             // All targets may have become unreachable during the round.
@@ -350,7 +352,7 @@ public final class Handoff {
         try {
             Set<String> reachable = reachable();
             Set<String> members = members();
-            // What a former member has missed is read, too, and forgotten.
+            // The missed writes of a former member are read too, and dropped.
             List<HandoffItem> read =
                     scan.next(PAGE_ENTRIES, PAGE_BYTES, id -> reachable.contains(id) || !members.contains(id));
             if (read.isEmpty() && scan.isDone()) {
@@ -383,7 +385,7 @@ public final class Handoff {
         }
         if (owners.owns(record.key())) {
             pending.takeOver(record.key());
-            // The hint was for another owner, which has not got the write yet.
+            // The hint was for another owner, which has not received the write yet.
             pending.missed(record.key(), record.targets());
             return;
         }
@@ -436,7 +438,7 @@ public final class Handoff {
         }
     }
 
-    /** Plans to send a missed write. If this node or the target is no owner any more, anti-entropy repairs the key. */
+    /** Plans to send a missed write. If this node or the target is no longer an owner, anti-entropy repairs the key. */
     private void planMissedWrites(HandoffItem record) {
         ReplicaLookup owners = services.owners();
         boolean isOwn = owners.owns(record.key());

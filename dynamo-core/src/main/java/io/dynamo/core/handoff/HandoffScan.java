@@ -73,10 +73,10 @@ public final class HandoffScan {
                 break;
             }
             position = missed.key().bytes();
-            HandoffItem present = present(missed);
-            if (present != null) {
-                items.add(present);
-                left -= present.bytes();
+            HandoffItem current = current(missed);
+            if (current != null) {
+                items.add(current);
+                left -= current.bytes();
             }
         }
         if (unreadable > 0) {
@@ -95,7 +95,7 @@ public final class HandoffScan {
      * Returns the record as it is now. Returns null, and forgets the missed write, if the record does not exist or
      * cannot be read: then the commit has failed, or anti-entropy has to repair it.
      */
-    private @Nullable HandoffItem present(LaneMissedWrites.MissedWrite missed) {
+    private @Nullable HandoffItem current(LaneMissedWrites.MissedWrite missed) {
         try {
             StoredRecord record = replica.look(missed.key());
             if (record.set().isEmpty()) {

@@ -37,7 +37,7 @@ final class HintCounters {
     /** Counts the hints for one node. Written by the lane only. */
     private static final class Target {
         private volatile HintQuota.Waiting waiting = new HintQuota.Waiting(0, 0);
-        // The age of the oldest hint that the current scan has met. Older ones have been delivered.
+        // The age of the oldest hint that the current scan has seen. Older ones have been delivered.
         private long metMillis;
 
         void add(int more, long sinceMillis) {
@@ -61,7 +61,6 @@ final class HintCounters {
     /**
      * Starts at zero.
      *
-     * @param quota the room for hints
      * @param recount has counted some of the hints from before the start
      * @param reader reads the stored hint of a key after a failed commit
      */
@@ -105,7 +104,7 @@ final class HintCounters {
         return oldest;
     }
 
-    /** Returns the first partition from this one on that has hints; -1 if there is none. */
+    /** Returns the first partition with hints, starting at this one; -1 if there is none. */
     int partitionFrom(int partition) {
         Integer found = partitions.ceilingKey(partition);
         return found == null ? -1 : found;
@@ -174,7 +173,7 @@ final class HintCounters {
         targets.values().forEach(target -> target.metMillis = 0);
     }
 
-    /** Notes the age of a hint that the scan has met. */
+    /** Records the age of a hint that the scan has seen. */
     void met(StoredRecord record) {
         for (String id : record.hint().targets()) {
             Target target = targets.get(id);
@@ -185,11 +184,11 @@ final class HintCounters {
         }
     }
 
-    /** Ends a scan: the oldest hint it has met is now the oldest of all. */
+    /** Ends a scan: the oldest hint it has seen is now the oldest of all. */
     void roundEnds() {
         for (Target target : targets.values()) {
             long waiting = target.waiting.count();
-            // A hint that is not yet on disk is met by a later scan.
+            // A hint that is not yet on disk is seen by a later scan.
             long oldest = target.metMillis == 0 ? target.waiting.oldestMillis() : target.metMillis;
             target.waiting = new HintQuota.Waiting(waiting, waiting == 0 ? 0 : oldest);
         }

@@ -74,8 +74,8 @@ public final class HintQuota {
     }
 
     /**
-     * Returns whether there are hints for a node from before some time, or writes that it missed. Hints from before the last
-     * start count only after {@link HintRecount} has found them.
+     * Returns whether there are hints for a node from before the given time, or writes that it missed. Hints from
+     * before the last start count only after {@link HintRecount} has found them.
      */
     public boolean isAnyFor(String target, long untilMillis) {
         return missedWrites.countFor(target) > 0
@@ -89,7 +89,7 @@ public final class HintQuota {
         return lanes.stream().anyMatch(HintCounters::mayHaveAny);
     }
 
-    /** Returns a snapshot; its fields may be of slightly different moments. */
+    /** Returns a snapshot; its fields may be from slightly different moments. */
     public Figures figures() {
         SortedMap<String, Waiting> byTarget = new TreeMap<>();
         long count = 0;

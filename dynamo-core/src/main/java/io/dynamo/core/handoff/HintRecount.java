@@ -37,7 +37,7 @@ final class HintRecount {
         next = StoredKey.partitionRange(partition);
     }
 
-    /** Returns whether all are counted. */
+    /** Returns whether all hints are counted. */
     boolean isDone() {
         return partition < 0;
     }

@@ -54,7 +54,7 @@ final class HintStore {
 
     /** Returns the current hint of a key, staged or on disk; null if it cannot be read. */
     @Nullable
-    StoredRecord present(StoredKey key) {
+    StoredRecord current(StoredKey key) {
         StoredRecord staged = counts.staged(key);
         return staged == null ? onDisk(key) : staged;
     }
@@ -78,7 +78,6 @@ final class HintStore {
      * Reads the next hints, in the order of their keys.
      *
      * @param next the key to begin with
-     * @param entriesMax the maximum number of entries
      * @param bytesMax the approximate maximum size
      * @return the hints; empty at the end
      * @throws StorageException if the storage cannot be read

@@ -28,7 +28,6 @@ final class LaneMissedWrites {
     /**
      * A record whose latest write some owners have missed.
      *
-     * @param key the key
      * @param targets the node ids of these owners, sorted
      */
     record MissedWrite(StoredKey key, List<String> targets) {}
@@ -50,7 +49,7 @@ final class LaneMissedWrites {
         return byTarget.getOrDefault(target, 0);
     }
 
-    /** Returns whether a node that is none of these has missed a write. */
+    /** Returns whether a node other than these has missed a write. */
     boolean isAnyForOthersThan(Set<String> members) {
         return byTarget.entrySet().stream()
                 .anyMatch(entry -> entry.getValue() > 0 && !members.contains(entry.getKey()));
@@ -76,7 +75,7 @@ final class LaneMissedWrites {
     }
 
     /**
-     * Removes an owner that has acknowledged the record, or that need not get it any more.
+     * Removes an owner that has acknowledged the record, or that no longer needs it.
      *
      * @return whether it was recorded
      */

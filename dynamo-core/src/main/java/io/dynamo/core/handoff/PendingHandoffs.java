@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Gives hinted handoff access to what one lane has to deliver: hints, and the records whose latest write another owner
- * missed (Dynamo §4.6). Hints are read from the engine, so those from before a restart are found as well (traps T19).
- * Confined to the lane.
+ * Gives hinted handoff access to the pending deliveries of one lane: hints, and the records whose latest write another
+ * owner missed (Dynamo §4.6). Hints are read from the engine, so those from before a restart are found as well (traps
+ * T19). Confined to the lane.
  */
 public final class PendingHandoffs implements CommitParticipant {
 
@@ -33,12 +33,7 @@ public final class PendingHandoffs implements CommitParticipant {
     private final LaneMissedWrites missedWrites;
     private final EventSink events;
 
-    /**
-     * Starts without hints; those from before the start are counted later, see {@link #countMore}.
-     *
-     * @param replica the lane's records and hints
-     * @param quota the room for hints on this node
-     */
+    /** Starts without hints; those from before the start are counted later, see {@link #countMore}. */
     public PendingHandoffs(Replica replica, NodeServices node, HintQuota quota) {
         this.replica = replica;
         this.hints = new HintStore(node.engine(), quota);
@@ -55,14 +50,14 @@ public final class PendingHandoffs implements CommitParticipant {
         hints.counts().change(key, before, after, batch);
         for (String target : after.hint().targets()) {
             if (!before.hint().targets().contains(target)) {
-                batch.tellAfter(() -> tellStored(key, target));
+                batch.emitAfter(() -> emitStored(key, target));
             }
         }
     }
 
-    /** Tells that this node keeps a write for an owner. */
-    public void tellStored(StoredKey key, String target) {
-        events.tell(
+    /** Emits {@code HintStored}. */
+    public void emitStored(StoredKey key, String target) {
+        events.emit(
                 HintStored.class, (node, at) -> new HintStored(node, at, key.store(), RecordEvents.text(key), target));
     }
 
@@ -74,8 +69,6 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * A record to be delivered.
      *
-     * @param key the key
-     * @param set the versions and context of the record
      * @param targets the node ids of the owners to send it to
      * @param bytes the approximate size of the message
      * @param sinceMillis when the hint was stored; 0 for a missed write, where this node is an owner of the key itself
@@ -143,8 +136,8 @@ public final class PendingHandoffs implements CommitParticipant {
     }
 
     /**
-     * Returns whether there is anything for a node that is no member any more: its hints go to other owners, and what it has
-     * missed is forgotten.
+     * Returns whether there is anything for a node that is no longer a member: its hints go to other owners, and its
+     * missed writes are dropped.
      */
     public boolean isAnyForOthersThan(Set<String> members) {
         for (String target : hints.counts().targets()) {
@@ -169,9 +162,6 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * Records that some owners have not acknowledged a write of this node, itself an owner. This may be forgotten: it
      * only repairs these owners sooner than anti-entropy does.
-     *
-     * @param key the key
-     * @param owners the node ids of these owners
      */
     public void missed(StoredKey key, List<String> owners) {
         missedWrites.add(key, owners);
@@ -185,10 +175,6 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * Handles the acknowledgement of an owner. The hint or missed write for this owner is removed, unless the record
      * has changed since it was sent: then it is sent again (traps T20).
-     *
-     * @param sent the record that was sent
-     * @param target the owner's node id
-     * @return whether it was removed
      */
     public boolean handedOver(HandoffItem sent, String target) {
         return sent.isMissedWrite() ? missedWriteDelivered(sent, target) : handedOver(sent.key(), target, sent.set());
@@ -206,11 +192,6 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * Removes an owner that has stored the record from a hint's targets, and the hint after its last target. Leaves it
      * unchanged if the record has changed since it was sent.
-     *
-     * @param key the key
-     * @param target the owner's node id
-     * @param sent the record that was sent
-     * @return whether it was removed
      */
     public boolean handedOver(StoredKey key, String target, VersionSet sent) {
         try {
@@ -221,7 +202,7 @@ public final class PendingHandoffs implements CommitParticipant {
             keepFor(key, record, record.hint().without(target));
             return true;
         } catch (StorageException e) {
-            // It stays, and goes again.
+            // The hint stays, and is sent again.
             return false;
         }
     }
@@ -229,7 +210,6 @@ public final class PendingHandoffs implements CommitParticipant {
     /**
      * Changes the targets of a hint, because the key has other owners now, or another owner is to get it.
      *
-     * @param key the key
      * @param owners the node ids of the new targets
      */
     public void keepFor(StoredKey key, List<String> owners) {
@@ -246,12 +226,9 @@ public final class PendingHandoffs implements CommitParticipant {
     }
 
     /**
-     * Turns a record of this node into a hint, as it is no owner of the key. The caller deletes the record in the same batch.
+     * Turns a record of this node into a hint, as it is not an owner of the key. The caller deletes the record in the
+     * same batch.
      *
-     * @param key the key
-     * @param record the record
-     * @param owners the node ids of the owners
-     * @param nowMillis the time
      * @throws io.dynamo.core.replica.HintsFullException if there is no room for it
      */
     public void handOver(StoredKey key, StoredRecord record, List<String> owners, long nowMillis) {
@@ -260,13 +237,9 @@ public final class PendingHandoffs implements CommitParticipant {
                 key, hint, hint.merge(record.set()).withHint(hint.hint().with(owners, nowMillis)), Durability.SYNC);
     }
 
-    /**
-     * Turns a hint into a record of this node, which has become an owner of the key. Both changes are in one batch.
-     *
-     * @param key the key
-     */
+    /** Turns a hint into a record of this node, which has become an owner of the key. Both changes are in one batch. */
     public void takeOver(StoredKey key) {
-        StoredRecord hint = hints.present(key);
+        StoredRecord hint = hints.current(key);
         if (hint == null || hint.hint().isNone()) {
             return;
         }

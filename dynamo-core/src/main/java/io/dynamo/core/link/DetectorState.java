@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
  * The failure detector's state of one member (Dynamo §4.8.3): a pure state machine. The next state follows from this
  * one and the latest observations.
  *
- * @param state the belief
  * @param sinceNanos when it began
  * @param dueNanos when the next step is due: the end of a suspicion, or of the wait for an answer to a probe
  * @param backoffNanos how long the member is suspected before it is probed, or was last time; 0 if it never was
@@ -31,7 +30,6 @@ public record DetectorState(State state, long sinceNanos, long dueNanos, long ba
     /**
      * Observations of a member.
      *
-     * @param nowNanos the time
      * @param isLinked whether there is a link
      * @param problem the reason if there is none
      * @param silentNanos how long the oldest unanswered request has waited; 0 if there is none

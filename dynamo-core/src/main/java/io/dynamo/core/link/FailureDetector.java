@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Suspects members that do not answer requests and probes (Dynamo §4.8.3). Each node decides for itself, from its own
- * requests, and tells no other node. A suspected member is asked last, but never excluded.
+ * requests, and does not share its verdict. A suspected member is asked last, but never excluded.
  *
  * <p>Thread: one round at a time.
  */
@@ -51,7 +51,7 @@ public final class FailureDetector {
         }
         link.setState(next);
         if (next.state() != before.state()) {
-            events.tell(
+            events.emit(
                     MemberChanged.class,
                     (node, at) -> new MemberChanged(node, at, link.id(), before.state(), next.state(), next.why()));
         }

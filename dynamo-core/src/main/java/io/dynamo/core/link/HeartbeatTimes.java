@@ -3,7 +3,7 @@ package io.dynamo.core.link;
 import java.util.Arrays;
 
 /**
- * Remembers when this node sent its heartbeats, to tell how old a received frame can be. Each frame names the last
+ * Remembers when this node sent its heartbeats, to bound the age of a received frame. Each frame names the last
  * heartbeat that its sender had heard, so it was sent after that. A heartbeat's time is that of the previous note, so
  * frames never look younger than they are.
  *
@@ -40,7 +40,7 @@ public final class HeartbeatTimes {
         this.lifetimeNanos = lifetimeNanos;
     }
 
-    /** Notes that heartbeats from this number on are sent after this time. */
+    /** Records that heartbeats from this number on are sent after this time. */
     public void note(long number, long nowNanos) {
         Notes known = notes;
         int last = known.nanos().length - 1;

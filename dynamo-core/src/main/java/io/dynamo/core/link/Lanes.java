@@ -5,7 +5,7 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
 import java.util.List;
 
-/** The lanes of this node, as far as membership directs them. Thread: any. */
+/** The lanes of this node, as membership controls them. Thread: any. */
 public interface Lanes {
 
     /**

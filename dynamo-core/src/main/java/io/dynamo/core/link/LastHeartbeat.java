@@ -6,7 +6,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
  * What a member reported in its last heartbeat.
  *
  * @param nanos when it arrived; 0 if there was none
- * @param copying the number of partitions that the member has still to copy
+ * @param copying the number of partitions that the member still has to copy
  * @param clusterState the number of the member's cluster state
  */
 record LastHeartbeat(

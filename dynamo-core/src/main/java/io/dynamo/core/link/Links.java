@@ -16,7 +16,7 @@ public final class Links implements PeerLink.Sender {
     private final Map<String, PeerLink> links = new ConcurrentSkipListMap<>();
     private volatile MembershipRoutingTable routing;
 
-    /** Makes the links of a cluster state. */
+    /** Creates the links of a cluster state. */
     public Links(Transport transport, NodeSettings settings, ClusterState state) {
         this.transport = transport;
         this.settings = settings;
@@ -31,7 +31,7 @@ public final class Links implements PeerLink.Sender {
         return links.values();
     }
 
-    /** Makes links to the members of a state, and returns its routing table. */
+    /** Creates links to the members of a state, and returns its routing table. */
     public MembershipRoutingTable prepare(ClusterState state) {
         for (ClusterState.Member member : state.members()) {
             links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, member.address()))
@@ -56,7 +56,7 @@ public final class Links implements PeerLink.Sender {
         return routing;
     }
 
-    /** From now on this node's messages follow a routing table. */
+    /** Routes this node's messages by a new routing table. */
     public void use(MembershipRoutingTable table) {
         routing = table;
     }

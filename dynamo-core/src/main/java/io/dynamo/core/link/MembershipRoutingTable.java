@@ -27,13 +27,12 @@ public final class MembershipRoutingTable implements RoutingTable {
     /**
      * Creates the table. A partition moves if one of its owners changes; if N of any store changes, all partitions do.
      *
-     * @param state the cluster state
      * @param settings N, R and W as configured
      * @param peerById returns the link to a member
      */
     MembershipRoutingTable(ClusterState state, NodeSettings settings, Function<String, Peer> peerById) {
         digest = state.digest();
-        members = state.present().stream().map(peerById).toArray(Peer[]::new);
+        members = state.currentIds().stream().map(peerById).toArray(Peer[]::new);
         lists = lists(state.readers(), peerById);
         Placement others = state.others();
         moving = others == null ? null : lists(others, peerById);

@@ -54,7 +54,7 @@ public final class PeerLink implements Peer {
     private final Sender sender;
     private final String id;
     private volatile Address address;
-    // The address in the cluster state. The member itself may have told a later one.
+    // The address in the cluster state. The member itself may have announced a later one.
     private volatile Address stated;
     private final boolean isSelf;
     private final AtomicReference<Incarnation> incarnation = new AtomicReference<>(Incarnation.NONE);
@@ -71,10 +71,10 @@ public final class PeerLink implements Peer {
     // The session with which the purge progress was compared.
     private long comparedSession;
     private long answeredHeartbeat;
-    // Another process that sends heartbeats with the member's id: since when, and whether that was told.
+    // Another process that sends heartbeats with the member's id: since when, and whether that was logged.
     private long otherSession;
     private long otherSinceNanos;
-    private boolean isOtherTold;
+    private boolean isDuplicateReported;
     private boolean isReplyPending;
     private volatile String problem = "no answer to the handshake yet";
     private volatile boolean isRemoved;
@@ -93,7 +93,7 @@ public final class PeerLink implements Peer {
         this.isSelf = id.equals(sender.id());
     }
 
-    /** Follows what the cluster state says of the member. */
+    /** Applies the member's entry in the cluster state. */
     void follow(ClusterState.Member member) {
         if (!stated.equals(member.address())) {
             stated = member.address();
@@ -103,27 +103,27 @@ public final class PeerLink implements Peer {
     }
 
     /**
-     * Follows a member to the address that it tells.
+     * Follows a member to the address that it announces.
      *
      * @return false if a member with its id still has a link at the known address
      */
     public boolean follow(Handshake handshake) {
-        Address told = told(handshake);
-        if (!told.equals(address) && isLinked() && session() != handshake.session()) {
+        Address announced = announcedAddress(handshake);
+        if (!announced.equals(address) && isLinked() && session() != handshake.session()) {
             return false;
         }
-        address = told;
+        address = announced;
         return true;
     }
 
-    private Address told(Handshake handshake) {
-        Address told = handshake.address();
-        return told == null ? address : told;
+    private Address announcedAddress(Handshake handshake) {
+        Address announced = handshake.address();
+        return announced == null ? address : announced;
     }
 
     /** Answers a handshake, even if this node does not follow it to its address. */
     public void answer(Handshake handshake, HandshakeResponse response) {
-        sendTo(told(handshake), Incarnation.NONE, 0, 0, response);
+        sendTo(announcedAddress(handshake), Incarnation.NONE, 0, 0, response);
     }
 
     /** Returns the address at which the member is reached. */
@@ -415,8 +415,8 @@ public final class PeerLink implements Peer {
     }
 
     /**
-     * Returns whether two processes use the member's id: another one sends heartbeats for longer than a dead one is taken
-     * for alive, and the linked one still does, too. True once for each process.
+     * Returns whether two processes use the member's id: a second process has sent heartbeats for longer than a link
+     * outlives a dead process, and the linked one still sends them too. True once for each process.
      */
     public boolean isDuplicated(long session, long nowNanos) {
         if (!isLinked() || session == session()) {
@@ -425,12 +425,12 @@ public final class PeerLink implements Peer {
         if (session != otherSession) {
             otherSession = session;
             otherSinceNanos = nowNanos;
-            isOtherTold = false;
+            isDuplicateReported = false;
         }
-        if (isOtherTold || heardNanos() - otherSinceNanos <= SILENCE_NANOS) {
+        if (isDuplicateReported || heardNanos() - otherSinceNanos <= SILENCE_NANOS) {
             return false;
         }
-        isOtherTold = true;
+        isDuplicateReported = true;
         return true;
     }
 
@@ -457,7 +457,7 @@ public final class PeerLink implements Peer {
         return last.nanos();
     }
 
-    /** Ends the link. Returns false if there was none, for the same reason. */
+    /** Ends the link. Returns false if it had already ended for the same reason. */
     public boolean refused(String reason) {
         boolean isNew = isLinked() || !reason.equals(problem);
         problem = reason;

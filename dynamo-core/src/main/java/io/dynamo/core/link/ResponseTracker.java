@@ -11,14 +11,14 @@ final class ResponseTracker {
     private volatile boolean isDoubted;
     private volatile boolean hasAnswered;
 
-    /** Notes a request that the member can answer without other nodes. */
+    /** Records a request that the member can answer without other nodes. */
     void asked(long nowNanos) {
         if (sinceNanos.get() == NOTHING_WAITS) {
             sinceNanos.compareAndSet(NOTHING_WAITS, nowNanos);
         }
     }
 
-    /** Notes an answer to any request: the member is up. */
+    /** Records an answer to any request: the member is up. */
     void answered() {
         if (sinceNanos.get() != NOTHING_WAITS) {
             sinceNanos.set(NOTHING_WAITS);
@@ -31,7 +31,7 @@ final class ResponseTracker {
         }
     }
 
-    /** Notes a missing answer that may be another node's fault; the member will be probed. */
+    /** Records a missing answer that may be another node's fault; the member will be probed. */
     void doubted() {
         isDoubted = true;
     }

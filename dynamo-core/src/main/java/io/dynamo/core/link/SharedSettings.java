@@ -57,11 +57,7 @@ public final class SharedSettings {
                 store.clockTruncation().map(Object::toString).orElse("off"));
     }
 
-    /**
-     * Returns why two nodes cannot link by their settings; empty if they can.
-     *
-     * @param state the cluster state of this node
-     */
+    /** Returns why two nodes cannot link by their settings; empty if they can. */
     public static String difference(
             NodeSettings settings, List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
         String cluster = settings.cluster().name();

@@ -1,5 +1,6 @@
 /**
- * Watches the other members (Dynamo §4.8.3): links, failure detection, and the routing table that is made of them.
+ * Watches the other members (Dynamo §4.8.3): links, failure detection, and the routing table that is built from the
+ * links.
  *
  * <p>A member gets a heartbeat every 200 ms until it answers, then every second. Only an answer makes a link, and only
  * to the incarnation that answered (its session). Nodes with different settings do not link. After 3.2 s of silence the

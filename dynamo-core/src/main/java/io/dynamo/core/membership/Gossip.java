@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spreads the {@link DirectoryTable} and the cluster state by gossip (Dynamo §4.8.1). Merging either gives the same result
- * in any order, so all members end with the same.
+ * Spreads the {@link DirectoryTable} and the cluster state by gossip (Dynamo §4.8.1). Merging either gives the same
+ * result in any order, so all members converge.
  *
  * <pre>
  * this node, each second                one random member
@@ -42,11 +42,6 @@ final class Gossip {
     private final RandomGenerator random;
 
     /**
-     * Creates the gossip of a node.
-     *
-     * @param links the links to all members
-     * @param directories has this node's table
-     * @param states has this node's cluster state
      * @param retired called for each link to a member whose directory was replaced
      */
     Gossip(
@@ -71,7 +66,7 @@ final class Gossip {
         if (!linked.isEmpty()) {
             PeerLink member = linked.get(random.nextInt(linked.size()));
             member.send(new GossipMessage(directories.table().digest(), states.digest()));
-            told(member, false);
+            emitRound(member, false);
         }
     }
 
@@ -84,18 +79,18 @@ final class Gossip {
         }
     }
 
-    /** Answers if the member knows something else. */
+    /** Answers if the member's digests differ. */
     private void onDigests(PeerLink member, GossipMessage theirs) {
         if (theirs.clusterState() != states.digest()) {
-            states.tell(member);
-            told(member, true);
+            states.sendTo(member);
+            emitRound(member, true);
         }
         if (theirs.table() != directories.table().digest()) {
-            tellTable(member, false);
+            sendTable(member, false);
         }
     }
 
-    /** Merges the table of a member, and answers if that lacks something. */
+    /** Merges the table of a member, and answers if that table lacks entries. */
     private void onTable(PeerLink member, DirectoryTableMessage message) {
         DirectoryTable theirs;
         try {
@@ -111,16 +106,16 @@ final class Gossip {
                 .filter(link -> link.isOn(both.of(link.id()).retired().keySet()))
                 .forEach(retired);
         if (!message.isAnswer() && !both.equals(theirs)) {
-            tellTable(member, true);
+            sendTable(member, true);
         }
     }
 
-    private void tellTable(PeerLink member, boolean isAnswer) {
+    private void sendTable(PeerLink member, boolean isAnswer) {
         member.send(new DirectoryTableMessage(DirectoryTableCodec.encode(directories.table()), isAnswer));
-        told(member, true);
+        emitRound(member, true);
     }
 
-    private void told(PeerLink member, boolean changed) {
-        services.events().tell(GossipRound.class, (node, at) -> new GossipRound(node, at, member.id(), changed));
+    private void emitRound(PeerLink member, boolean changed) {
+        services.events().emit(GossipRound.class, (node, at) -> new GossipRound(node, at, member.id(), changed));
     }
 }

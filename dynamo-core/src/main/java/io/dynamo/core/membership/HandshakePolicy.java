@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a member is accepted: by its settings, by its data directory, and by the state of that.
+ * Decides whether a member is accepted: by its settings, its data directory, and the state of that directory.
  *
  * <p>Confined to the control lane.
  */
@@ -52,7 +52,6 @@ final class HandshakePolicy {
     /**
      * Decides about a handshake.
      *
-     * @param nowNanos the time
      * @param isDeaf whether this node may have missed heartbeats lately
      */
     Judgement judge(PeerLink link, Handshake handshake, long nowNanos, BooleanSupplier isDeaf) {

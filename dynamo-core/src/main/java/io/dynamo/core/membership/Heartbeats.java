@@ -63,11 +63,10 @@ final class Heartbeats {
     /**
      * Creates the next heartbeat.
      *
-     * @param to the receiver
      * @param isLinked whether the two are linked: then the receiver has the settings and the purge progress
      */
     Handshake next(PeerLink to, boolean isLinked) {
-        // Read first: what this node had done in an earlier state must not count for this one.
+        // Read first: this node's progress in an earlier state must not count for this one.
         long stateNumber = states.number();
         return new Handshake(
                 services.settings().cluster().name(),
@@ -84,8 +83,10 @@ final class Heartbeats {
                 stateNumber == 0 ? null : states.ownAddress());
     }
 
-    /** Tells the others at once that all links are there: a new cluster is ready without waiting for a heartbeat. */
-    void tellIfAllAreLinked(Collection<PeerLink> links) {
+    /**
+     * Sends a heartbeat as soon as all links are up, so that a new cluster is ready without waiting for a heartbeat.
+     */
+    void sendIfAllAreLinked(Collection<PeerLink> links) {
         if (links.stream().allMatch(link -> link.isLinked() || link.isRemoved())) {
             links.stream()
                     .filter(link -> !link.isSelf() && !link.isRemoved())

@@ -51,7 +51,7 @@ public final class Membership {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     // A linked member gets a heartbeat every fifth round; three without an answer end the link.
     private static final int ROUNDS_PER_HEARTBEAT = 5;
-    // A round as late as this means that this node was paused: it says nothing about others.
+    // A round this late means that this node was paused, and says nothing about others.
     private static final long OVERSLEPT_NANOS = 2 * ROUND_NANOS;
     // Takes the place of the lane in a request id: answers to probes concern only the failure detector.
     private static final long NO_LANE = 0xff;
@@ -95,16 +95,16 @@ public final class Membership {
         this.directories = new DataDirectoryRegistry(services, links.keySet());
         this.states = new ClusterStates(services, all, lanes, state, directories::admit);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
-        this.dataLoss = new DataLossDetector(services, links.values(), states::present);
+        this.dataLoss = new DataLossDetector(services, links.values(), states::current);
         this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
         this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions);
         this.heartbeats = new Heartbeats(services, session, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
-                services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::present);
+                services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::current);
     }
 
     /**
-     * Starts to send heartbeats.
+     * Starts sending heartbeats.
      *
      * @param whenLinked called for each new link, also to a new incarnation of a member
      * @param load returns this node's background load, which heartbeats carry
@@ -123,10 +123,12 @@ public final class Membership {
 
     /** Returns the cluster state that this node uses. */
     public ClusterState state() {
-        return states.present();
+        return states.current();
     }
 
-    /** Returns whether no partition moves, and all members that are up know that, after a change with some number. */
+    /**
+     * Returns whether no partition moves, after the change with the given number, and all members that are up know it.
+     */
     public boolean hasSettledSince(long number) {
         return states.hasSettledSince(number);
     }
@@ -196,11 +198,7 @@ public final class Membership {
                 new ProbeRequest((int) (number % services.settings().cluster().partitions())));
     }
 
-    /**
-     * Returns how this node sees the members.
-     *
-     * @return the present status of each
-     */
+    /** Returns how this node sees the members. */
     public List<MemberStatus> status() {
         long now = services.runtime().nanoTime();
         return links.values().stream()
@@ -218,20 +216,12 @@ public final class Membership {
         return dataLoss.notAcceptedBy();
     }
 
-    /**
-     * Returns whether no member accepts this node and one reports that its id is in use by another process.
-     *
-     * @return the present answer
-     */
+    /** Returns whether no member accepts this node and one reports that its id is in use by another process. */
     public boolean isTaken() {
         return dataLoss.isTaken();
     }
 
-    /**
-     * Returns the routing table.
-     *
-     * @return a snapshot
-     */
+    /** Returns the routing table. */
     public RoutingTable routing() {
         return all.routing();
     }
@@ -239,7 +229,6 @@ public final class Membership {
     /**
      * Returns a member.
      *
-     * @param id a node id
      * @return the member; null if there is none with that id
      */
     public @Nullable Peer peer(String id) {
@@ -254,7 +243,6 @@ public final class Membership {
     /**
      * Returns whether an id belongs to another member.
      *
-     * @param id a node id
      * @return false for this node and for unknown ids
      */
     public boolean isOther(String id) {
@@ -271,11 +259,7 @@ public final class Membership {
         return List.of(all.routing().members());
     }
 
-    /**
-     * Returns the session, which identifies this incarnation to other nodes.
-     *
-     * @return the session
-     */
+    /** Returns the session, which identifies this incarnation to other nodes. */
     public long session() {
         return session;
     }
@@ -299,11 +283,7 @@ public final class Membership {
         return heartbeats.isTooOld(envelope);
     }
 
-    /**
-     * Handles a heartbeat, an answer to one, or a gossip message.
-     *
-     * @param envelope the message and its sender
-     */
+    /** Handles a heartbeat, an answer to one, or a gossip message. */
     public void onMessage(Envelope envelope) {
         Message message = envelope.message();
         PeerLink link = links.get(envelope.from());
@@ -320,17 +300,20 @@ public final class Membership {
         }
     }
 
-    /** Tells a node without a link the cluster state, if it knows an earlier one. Rejected requests ask like that, too. */
-    private void tellIfBehind(PeerLink link, Handshake handshake) {
+    /**
+     * Sends the cluster state to an unlinked node that knows an earlier one. A node whose request was rejected asks for
+     * it this way too.
+     */
+    private void sendStateIfBehind(PeerLink link, Handshake handshake) {
         if (!handshake.state().isLinked()
                 && handshake.clusterState() < states.number()
                 && handshake.cluster().equals(services.settings().cluster().name())) {
-            states.tell(link);
+            states.sendTo(link);
         }
     }
 
     private void onHandshake(PeerLink link, Handshake handshake) {
-        tellIfBehind(link, handshake);
+        sendStateIfBehind(link, handshake);
         if (!staleDisk.hasProgress(link, handshake)) {
             link.sendUnlinked(heartbeats.next(link, false));
             return;
@@ -347,7 +330,7 @@ public final class Membership {
             if (handshake.session() == link.session()) {
                 link.heard(handshake, services.runtime().nanoTime());
             } else {
-                // It may be a late one of an earlier incarnation: the answer to our heartbeat will tell.
+                // It may be a late heartbeat of an earlier incarnation: the answer to ours will show that.
                 link.sendUnlinked(heartbeats.next(link, false));
             }
         } else if (!link.isLinked()) {
@@ -356,7 +339,7 @@ public final class Membership {
     }
 
     /**
-     * Handles the answer to a heartbeat. Only an answer makes a link: a heartbeat may be a late one of an earlier
+     * Handles the answer to a heartbeat. Only an answer makes a link: a heartbeat may be a late one from an earlier
      * incarnation. Answers to earlier incarnations of this node are ignored, as its disk may have been replaced since.
      */
     private void onHandshakeResponse(PeerLink link, HandshakeResponse response) {
@@ -365,7 +348,7 @@ public final class Membership {
             return;
         }
         link.replyPending(false);
-        tellIfBehind(link, response.handshake());
+        sendStateIfBehind(link, response.handshake());
         DataDirectoryRegistry.Judgement judgement = judge(link, response.handshake());
         if (!judgement.replaces().isEmpty()) {
             DirectoryId directory = DirectoryId.of(response.handshake().directory());
@@ -411,7 +394,7 @@ public final class Membership {
         return handshakePolicy.judge(link, handshake, now, () -> isDeaf(now));
     }
 
-    /** Returns whether this node may have missed heartbeats: it started lately, or was paused. */
+    /** Returns whether this node may have missed heartbeats: it started recently, or was paused. */
     private boolean isDeaf(long nowNanos) {
         return nowNanos - roundDueNanos > OVERSLEPT_NANOS || nowNanos - listeningNanos < PeerLink.SILENCE_NANOS;
     }
@@ -433,7 +416,7 @@ public final class Membership {
         dataLoss.decideIfAllLetUsIn(batch);
         if (isNew) {
             onLinked.accept(link);
-            heartbeats.tellIfAllAreLinked(links.values());
+            heartbeats.sendIfAllAreLinked(links.values());
             LOG.debug("node {}: linked to {}", services.id(), link.id());
         }
         link.stored(true);

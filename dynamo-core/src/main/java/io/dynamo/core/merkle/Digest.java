@@ -21,8 +21,8 @@ public record Digest(long high, long low) {
     public static final int BYTES = 16;
 
     /**
-     * Version of the digest algorithm. Raise it if a record is to get another digest; replicas with different formats
-     * do not compare.
+     * Version of the digest algorithm. Increment it whenever a record's digest would change; replicas with different
+     * formats do not compare.
      */
     public static final byte FORMAT = 1;
 
@@ -33,14 +33,13 @@ public record Digest(long high, long low) {
      * and write ids are left out: the dots determine them.
      *
      * @param key the engine's key, with partition and store
-     * @param set the versions and context of the record
      * @return {@link #NONE} for an empty set
      */
     public static Digest of(byte[] key, VersionSet set) {
         return of(key, set, sha256());
     }
 
-    /** Does the same with a hash function from {@link #sha256}, which one thread at a time may use again and again. */
+    /** Computes the digest with a hash function from {@link #sha256}, which one thread at a time may reuse. */
     public static Digest of(byte[] key, VersionSet set, MessageDigest sha) {
         if (set.isEmpty()) {
             return NONE;

@@ -3,8 +3,8 @@ package io.dynamo.core.merkle;
 import java.util.HexFormat;
 
 /**
- * What an owner has of a partition, in the stores that it shares with another owner. A receiver confirms a partition with
- * it (Dynamo §4.9).
+ * Summarizes an owner's records of a partition, in the stores that it shares with another owner. A receiver confirms a
+ * partition with it (Dynamo §4.9).
  *
  * @param records the number of records, tombstones included
  * @param root the digest of all of them

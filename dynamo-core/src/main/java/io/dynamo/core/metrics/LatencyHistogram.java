@@ -46,7 +46,6 @@ public final class LatencyHistogram {
      * @param before the counts at its beginning
      * @param after the counts at its end
      * @param nanos the limit, as {@link #p99} measures it
-     * @return the number of requests
      */
     public static long count(long[] before, long[] after, long nanos) {
         int bucket = 0;
@@ -65,7 +64,7 @@ public final class LatencyHistogram {
      *
      * @param before the counts at its beginning
      * @param after the counts at its end
-     * @param few so many requests, or fewer, are not enough
+     * @param few the largest number of requests that is still too few
      * @return the upper end of its bucket in nanoseconds, at most 7 % too high; 0 if there were too few requests
      */
     public static long p99(long[] before, long[] after, long few) {

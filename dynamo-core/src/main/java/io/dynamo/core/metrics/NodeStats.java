@@ -39,10 +39,9 @@ public final class NodeStats {
     private final LatencyHistogram latencyHistogram = new LatencyHistogram();
     private final WriteBuffer buffer = new WriteBuffer();
 
-    /** Creates counters at 0. */
     public NodeStats() {}
 
-    /** Counts the events of the node from now on. What is no event is counted by a call. */
+    /** Counts the events of the node from now on. Everything else is counted by direct calls. */
     public void subscribeTo(EventSink events) {
         events.subscribe(HintDelivered.class, event -> handedOver.increment());
         events.subscribe(TombstoneRemoved.class, event -> purged.increment());
@@ -103,12 +102,7 @@ public final class NodeStats {
         exchangeRepairs.increment();
     }
 
-    /**
-     * Counts partitions that were recovered although no owner had kept its data, and logs which ones.
-     *
-     * @param node the id of this node
-     * @param partitions the partitions
-     */
+    /** Counts partitions that were recovered although no owner had kept its data, and logs which ones. */
     public void lost(String node, List<Integer> partitions) {
         lostPartitions.add(partitions.size());
         LOG.error(
@@ -128,11 +122,7 @@ public final class NodeStats {
         dropped.increment();
     }
 
-    /**
-     * Returns the counter of acknowledged writes that are not yet in the engine.
-     *
-     * @return the same object at each call
-     */
+    /** Returns the counter of acknowledged writes that are not yet in the engine. */
     public WriteBuffer buffer() {
         return buffer;
     }
@@ -186,10 +176,9 @@ public final class NodeStats {
      * Counters since the node started.
      *
      * @param reads successful reads
-     * @param readNanos total time of these
+     * @param readNanos their total time
      * @param writes acknowledged writes
-     * @param writeNanos total time of these
-     * @param failures failed requests
+     * @param writeNanos their total time
      * @param siblings reads that found several versions
      * @param repairs replicas updated by read repair
      * @param shed requests rejected because of a limit
@@ -226,7 +215,7 @@ public final class NodeStats {
      * Counters of anti-entropy exchanges.
      *
      * @param count exchanges that ended
-     * @param givenUp those of them in which the other owner did not answer, or refused
+     * @param givenUp exchanges in which the other owner did not answer, or refused
      * @param hashes digests sent
      * @param repaired records repaired on one replica or both
      * @param lost partitions recovered although no owner had kept its data

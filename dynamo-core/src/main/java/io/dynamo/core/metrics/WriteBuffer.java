@@ -47,7 +47,7 @@ public final class WriteBuffer {
         }
     }
 
-    /** Returns a snapshot; its fields may be of slightly different moments. */
+    /** Returns a snapshot; its fields may be from slightly different moments. */
     public Figures figures() {
         return new Figures(waiting.get(), most.get(), lost.sum());
     }

@@ -15,11 +15,6 @@ public final class BoundTransport {
     private final Address address;
     private volatile Transport.@Nullable Receiver receiver;
 
-    /**
-     * Starts a transport.
-     *
-     * @param transport the transport, not yet started
-     */
     public BoundTransport(Transport transport) {
         this.transport = transport;
         this.address = transport.start(new Early());
@@ -56,20 +51,11 @@ public final class BoundTransport {
         receiver = node;
     }
 
-    /**
-     * Returns the address at which other nodes reach it.
-     *
-     * @return the address, with the port that was bound
-     */
+    /** Returns the address at which other nodes reach it. */
     public Address address() {
         return address;
     }
 
-    /**
-     * Returns the transport.
-     *
-     * @return the transport, started
-     */
     public Transport transport() {
         return transport;
     }

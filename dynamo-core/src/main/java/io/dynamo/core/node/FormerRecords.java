@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what this node stores of stores and partitions that it does not own: their owners have changed. Reads one key of
- * each store in a partition, and looks at the owners each time. A node that returns to its cluster has accepted writes
- * alone: it keeps each of them as a hint for the owners. Confined to the lane.
+ * Deletes this node's records of the stores and partitions that it no longer owns. Reads one key of each store in a
+ * partition, and checks the owners each time. A node that rejoins its cluster has accepted writes alone, and keeps each
+ * as a hint for the owners. Confined to the lane.
  */
 final class FormerRecords implements Runnable {
 
@@ -31,7 +31,7 @@ final class FormerRecords implements Runnable {
     /** After all keys of the last possible partition: names of stores are shorter. */
     private static final byte[] LAST = {-1, -1, -1};
 
-    /** The most that one slice makes hints of. */
+    /** The maximum number of bytes that one slice turns into hints. */
     private static final long HINTS_BYTES = 1 << 20;
 
     private final LaneServices services;
@@ -40,7 +40,7 @@ final class FormerRecords implements Runnable {
     private final List<Integer> partitions;
     private final Runnable done;
     private int at;
-    // Where to go on in the present partition; empty at its beginning.
+    // Where to continue in the current partition; empty at its beginning.
     private byte[] next = {};
     private boolean hasFailed;
     private long hintedBytes;
@@ -98,7 +98,7 @@ final class FormerRecords implements Runnable {
                 end = StoredKey.after(key.bytes());
             }
             delete(partition, range, end);
-            tellDeleted(key.bytes(), end);
+            emitDeleted(key.bytes(), end);
         }
         next = end;
     }
@@ -122,7 +122,7 @@ final class FormerRecords implements Runnable {
     /** Deletes records and digests. Hints stay until they are delivered. */
     private void delete(int partition, byte[] from, byte[] to) {
         CommitBatch batch = data.replica().batch();
-        // What is to be purged stands before all digests, and is not ordered by store.
+        // The entries for purging sort before all digests, and are not ordered by store.
         byte[] notes = owned.contains(partition) ? from : StoredKey.partitionRange(partition);
         batch.writes().deleteRange(KeySpace.RECORDS, from, to).deleteRange(KeySpace.MERKLE, notes, to);
         batch.follow(isLost -> {
@@ -131,15 +131,15 @@ final class FormerRecords implements Runnable {
         });
     }
 
-    private void tellDeleted(byte[] from, byte[] to) {
+    private void emitDeleted(byte[] from, byte[] to) {
         data.replica()
                 .batch()
-                .tellAfter(() -> services.events().watched(from, to).forEach(key -> tellDeleted(StoredKey.parse(key))));
+                .emitAfter(() -> services.events().watched(from, to).forEach(key -> emitDeleted(StoredKey.parse(key))));
     }
 
-    private void tellDeleted(StoredKey key) {
+    private void emitDeleted(StoredKey key) {
         services.events()
-                .tellWatchers(
+                .emitToWatchers(
                         key.toString(),
                         (node, at) -> new RecordChanged(node, at, data.replica().show(key)));
     }

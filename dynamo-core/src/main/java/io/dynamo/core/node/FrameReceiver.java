@@ -25,7 +25,7 @@ final class FrameReceiver implements Transport.Receiver {
     private final String id;
     private final Predicate<String> isPeer;
     private final Consumer<Envelope> next;
-    // The node that asked to join last. It may connect, and be told why it cannot join.
+    // The node that asked to join last. It may connect, and learn why it cannot join.
     private volatile String joining = "";
 
     /** {@code isPeer} returns whether a node id is that of another member. */
@@ -85,7 +85,7 @@ final class FrameReceiver implements Transport.Receiver {
             // Signed, if it matters: a node without its disk does not know the members of its cluster.
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
-            LOG.debug("node {}: dropped a frame of '{}': no member", id, ForeignText.shown(envelope.from()));
+            LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.shown(envelope.from()));
         } else {
             next.accept(envelope);
         }

@@ -9,11 +9,9 @@ import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 
 /**
- * What one lane stores. Confined to the lane.
+ * The data of one lane. Confined to the lane.
  *
- * @param replica the records
  * @param handoffs the hints and missed writes
- * @param trees the Merkle trees
  * @param tombstones the deleted records that wait for their removal
  */
 public record LaneData(Replica replica, PendingHandoffs handoffs, PartitionTrees trees, Tombstones tombstones) {

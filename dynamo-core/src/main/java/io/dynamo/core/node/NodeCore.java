@@ -69,7 +69,7 @@ public final class NodeCore {
     private volatile boolean isClosed;
 
     /**
-     * What the machine decides, rather than the configuration.
+     * The parameters that come from the machine rather than the configuration.
      *
      * @param lanes the number of lanes, and so of keys that can be worked on at once
      * @param isVirtual whether the node is simulated: one thread, and every run with a seed is the same
@@ -125,7 +125,6 @@ public final class NodeCore {
     /**
      * Compares a partition with all its other owners now (anti-entropy, Dynamo §4.7), if this node is an owner.
      *
-     * @param partition the partition
      * @param result receives the result of each comparison, on the lane of the partition
      */
     public void compareNow(int partition, Consumer<io.dynamo.core.antientropy.ExchangeResult> result) {
@@ -134,7 +133,7 @@ public final class NodeCore {
         lane.lane().execute(() -> lane.antiEntropy().compareNow(partition, result));
     }
 
-    /** Reads what this node stores, on the lane of a partition; that is where the result is completed. */
+    /** Runs a read of local data on the lane of a partition, and completes the result there. */
     public <T> CompletableFuture<T> read(int partition, Function<LaneData, T> question) {
         limit.stack().check();
         return lanes.read(partition, question);
@@ -143,8 +142,6 @@ public final class NodeCore {
     /**
      * Reads a key.
      *
-     * @param store the name of the store
-     * @param key the key
      * @param plan the quorum and the timeout
      * @return the merged versions
      */
@@ -162,9 +159,6 @@ public final class NodeCore {
     /**
      * Writes a key.
      *
-     * @param store the name of the store
-     * @param key the key
-     * @param command the write
      * @param plan the quorum and the timeout
      * @return the new version, and the answers of the replicas
      */
@@ -192,11 +186,8 @@ public final class NodeCore {
     /**
      * Lists a page of the keys of a partition that have a value.
      *
-     * @param store the name of the store
-     * @param partition the partition
      * @param after the position after which the page begins; empty for the first
      * @param plan the quorum and the timeout
-     * @return the keys
      */
     public CompletableFuture<PartitionKeys> keys(String store, int partition, byte[] after, ReadPlan plan) {
 
@@ -270,7 +261,8 @@ public final class NodeCore {
         long arrivedNanos = runtime().nanoTime();
         NodeLane lane = lanes.of(to.partition());
         Runnable task = () -> {
-            // The owners may have changed since: what this node has compared with a new owner must stay complete.
+            // The owners may have changed since: a partition that this node has compared with a new owner must stay
+            // complete.
             if (envelope.placement() != membership.placement()) {
                 filter.rejectPlacement(caller);
                 return;
@@ -299,7 +291,7 @@ public final class NodeCore {
         return StoredKey.of(store, key, partitions());
     }
 
-    /** Returns the sizes of some partitions, as far as their owners tell them within some seconds. */
+    /** Returns the sizes of some partitions, as far as their owners report them within a few seconds. */
     public CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
         return lanes.sizes(partitions);
     }
@@ -321,11 +313,7 @@ public final class NodeCore {
         return lanes.status();
     }
 
-    /**
-     * Stops the node after an unexpected exception in one of its tasks, as its state may be inconsistent.
-     *
-     * @param cause the exception
-     */
+    /** Stops the node after an unexpected exception in one of its tasks, as its state may be inconsistent. */
     public void broken(Throwable cause) {
         problem.broken(cause);
     }
@@ -364,7 +352,7 @@ public final class NodeCore {
         return services.partitions();
     }
 
-    /** Returns what tells the events of this node. */
+    /** Returns the sink for this node's events. */
     public EventSink events() {
         return services.events();
     }
@@ -374,12 +362,12 @@ public final class NodeCore {
         return services.stats().figures();
     }
 
-    /** Returns the present number of hints and missed writes, by target. */
+    /** Returns the current number of hints and missed writes, by target. */
     public HintQuota.Figures hints() {
         return lanes.hints().figures();
     }
 
-    /** Returns for each member the number of partitions in which tombstones cannot be purged before it answers. */
+    /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
     public Map<String, Integer> purgeBlocked() {
         return lanes.purgeBlocked();
     }

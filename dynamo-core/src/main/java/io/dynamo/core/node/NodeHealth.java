@@ -69,9 +69,10 @@ final class NodeHealth {
     }
 
     /**
-     * Returns whether this node has data to recover or to hand off. While members change, it must also have a link to each
-     * of them, or its reads would miss new owners; and one that leaves has to hand off every hint. It waits for that only
-     * once reads have moved: until then it is a fallback, and gets new hints while clients write to a removed owner.
+     * Returns whether this node has data to recover or to hand off. While members change, it must also have a link to
+     * each of them, or its reads would miss new owners; and a leaving node has to hand off every hint. It waits for
+     * that only once reads have moved: until then it is a fallback, and gets new hints while clients write to a removed
+     * owner.
      */
     boolean isCatchingUp() {
         ClusterState state = membership.state();
@@ -86,9 +87,9 @@ final class NodeHealth {
     }
 
     /**
-     * Returns the present health.
+     * Returns the current health.
      *
-     * @param why the reason why the node does not serve; empty if it does
+     * @param why why the node does not serve; empty if it does
      */
     Health now(String why) {
         List<String> missing = new ArrayList<>();
@@ -111,7 +112,7 @@ final class NodeHealth {
         return new Health(settings.nodeId(), why.isEmpty(), isServing, isServing && reasons.isEmpty(), missing, said);
     }
 
-    /** Adds the nodes that have still to hand off writes, or to recover data, although all are linked. */
+    /** Adds the nodes that still have to hand off writes or recover data, although all are linked. */
     private void addCatchingUp(List<String> reasons) {
         if (membership.state().phase() != ClusterState.Phase.STABLE) {
             reasons.add("partitions move to other owners");

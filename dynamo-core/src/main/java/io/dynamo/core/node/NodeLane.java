@@ -14,14 +14,13 @@ import io.dynamo.core.tombstone.PurgeLane;
 /**
  * Groups a lane and the services whose state is confined to it. They serve the partitions of the lane.
  *
- * @param routing the routing table of the lane
- * @param data what this node stores of their keys
+ * @param data this node's data of these partitions
  * @param coordinator coordinates client requests
  * @param handoff delivers hints and missed writes
  * @param handlers serve requests of other nodes
  * @param antiEntropy compares partitions with their other owners
  * @param purge removes tombstones
- * @param owned tells anti-entropy and purging which partitions this node owns
+ * @param owned notifies anti-entropy and purging of the partitions that this node owns
  */
 record NodeLane(
         LaneServices services,
@@ -43,7 +42,7 @@ record NodeLane(
     }
 
     /**
-     * Uses another routing table from now on.
+     * Switches to a new routing table.
      *
      * @param done called when everything that was stored under the earlier table is in the engine
      */

@@ -79,7 +79,7 @@ final class NodeLanes implements Lanes {
     private final AtomicInteger exchanges = new AtomicInteger();
     private final ProgressEvents progressEvents;
     private final List<NodeLane> lanes = new ArrayList<>();
-    // When members returned for which hints or missed writes were waiting, if they have not got all of these yet.
+    // When each member with pending hints or missed writes returned; kept until it has received them all.
     private final Map<String, Long> returned = new ConcurrentSkipListMap<>();
     private final boolean hasHints;
 
@@ -143,7 +143,7 @@ final class NodeLanes implements Lanes {
         return hints;
     }
 
-    /** Returns the partitions that have entries in a key space, without reading all of these. */
+    /** Returns the partitions that have entries in a key space, without reading all entries. */
     private List<Integer> partitionsIn(KeySpace space) {
         List<Integer> found = new ArrayList<>();
         byte[] from = new byte[0];
@@ -184,7 +184,7 @@ final class NodeLanes implements Lanes {
         };
     }
 
-    /** Reads what this node stores, on the lane of a partition. */
+    /** Runs a read of local data on the lane of a partition. */
     <T> CompletableFuture<T> read(int partition, Function<LaneData, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         NodeLane lane = of(partition);
@@ -198,16 +198,16 @@ final class NodeLanes implements Lanes {
         return answer;
     }
 
-    /** Asks the owners of some partitions for their sizes. One lane does that, so that the others only serve. */
+    /** Asks the owners of some partitions for their sizes. One lane does that, so that the others can keep serving. */
     CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
         return SizeSurvey.of(lanes.get(0).services(), partitions);
     }
 
-    /** Returns what heartbeats tell other members about this node's background work. */
+    /** Returns the report on this node's background work that heartbeats carry. */
     Handshake.Background backgroundReport() {
-        Handshake.Background told = throttle.told();
+        Handshake.Background advertised = throttle.advertised();
         progressEvents.look(throttle.figures().share(), node.recovery().count(node.partitions()));
-        return told;
+        return advertised;
     }
 
     /** Counts the hints that an earlier incarnation has stored, while the lanes serve. */
@@ -298,7 +298,7 @@ final class NodeLanes implements Lanes {
         onEach(lane -> lane.antiEntropy().recover());
     }
 
-    /** Returns the members with which an incomplete partition has still to be compared. */
+    /** Returns the members with which an incomplete partition still has to be compared. */
     List<String> waitingFor() {
         SortedSet<String> ids = new TreeSet<>();
         lanes.forEach(lane -> ids.addAll(lane.antiEntropy().waitingFor()));
@@ -329,7 +329,7 @@ final class NodeLanes implements Lanes {
         return nanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
     }
 
-    /** Returns for each member the number of partitions in which tombstones cannot be purged before it answers. */
+    /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
     Map<String, Integer> purgeBlocked() {
         SortedMap<String, Integer> all = new TreeMap<>();
         lanes.forEach(
@@ -337,7 +337,7 @@ final class NodeLanes implements Lanes {
         return all;
     }
 
-    /** Starts to deliver the hints and missed writes of a member that answers again. */
+    /** Starts delivering the hints and missed writes of a member that answers again. */
     void returned(Peer member) {
         long now = node.runtime().wallMillis();
         if (hints.isAnyFor(member.id(), now)) {
@@ -347,15 +347,15 @@ final class NodeLanes implements Lanes {
     }
 
     /**
-     * Returns whether this node has data to recover, or has not yet handed off what a returned member had missed. Later
-     * misses do not count: under load there is always one.
+     * Returns whether this node has data to recover, or has not yet handed off the writes that a returned member
+     * missed. Later misses do not count: under load there is always one.
      */
     boolean isCatchingUp() {
         returned.entrySet().removeIf(one -> !isMember(one.getKey()) || !hints.isAnyFor(one.getKey(), one.getValue()));
         return !returned.isEmpty() || node.recovery().count(node.partitions()) > 0;
     }
 
-    /** Returns whether a node was not removed meanwhile: then nobody can hand anything off to it. */
+    /** Returns whether a node is still a member; nothing can be handed off to a removed one. */
     private boolean isMember(String id) {
         return Stream.of(links.routing().members())
                 .anyMatch(member -> member.id().equals(id));
@@ -363,7 +363,7 @@ final class NodeLanes implements Lanes {
 
     /**
      * Deletes expired write ids, once in every retry window ({@code write-id.retention}), and those from so far in the
-     * future that only a wrong clock can have made them.
+     * future that only a wrong clock can have created them.
      */
     void expireWriteIds(BooleanSupplier isClosed) {
         if (isClosed.getAsBoolean()) {
@@ -379,7 +379,9 @@ final class NodeLanes implements Lanes {
         });
     }
 
-    /** Stops background work, and waits until no lane has pending requests. Those that are left at the deadline fail. */
+    /**
+     * Stops background work, and waits until no lane has pending requests. Requests that are left at the deadline fail.
+     */
     void drain(long deadlineNanos, Runnable done) {
         AtomicInteger pending = new AtomicInteger();
         Runnable counted = countdown(lanes.size(), () -> {

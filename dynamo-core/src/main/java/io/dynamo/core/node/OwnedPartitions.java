@@ -4,7 +4,7 @@ import io.dynamo.core.peer.PartitionListener;
 import java.util.BitSet;
 import java.util.List;
 
-/** Tells the services of one lane which partitions this node gains and loses. Confined to the lane. */
+/** Notifies the services of one lane of the partitions that this node gains and loses. Confined to the lane. */
 final class OwnedPartitions {
 
     private final List<PartitionListener> listeners;
@@ -18,7 +18,7 @@ final class OwnedPartitions {
         return owned.get(partition);
     }
 
-    /** This node owns exactly these partitions of the lane from now on. */
+    /** Sets the partitions of the lane that this node owns. */
     void become(BitSet now) {
         BitSet before = owned;
         owned = now;

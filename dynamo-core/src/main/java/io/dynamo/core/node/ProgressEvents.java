@@ -5,10 +5,10 @@ import io.dynamo.api.NodeEvent.ThrottleChanged;
 import io.dynamo.core.events.EventSink;
 
 /**
- * Tells listeners how fast background work goes and how far recovery has come. Looks with each heartbeat, as both may change
- * with every partition or request. A change that nobody has heard is told to the first listener.
+ * Emits events for the rate of background work and the progress of recovery. Checks with each heartbeat, as both may
+ * change with every partition or request. A change that had no listener is emitted to the first one.
  *
- * <p>Thread: any; of two looks at the same time both may tell.
+ * <p>Thread: any; two concurrent checks may both emit.
  */
 final class ProgressEvents {
 
@@ -22,11 +22,11 @@ final class ProgressEvents {
 
     void look(double shareNow, int partitionsLeftNow) {
         if (share != shareNow
-                && events.tell(ThrottleChanged.class, (node, at) -> new ThrottleChanged(node, at, shareNow))) {
+                && events.emit(ThrottleChanged.class, (node, at) -> new ThrottleChanged(node, at, shareNow))) {
             share = shareNow;
         }
         if (partitionsLeft != partitionsLeftNow
-                && events.tell(RecoveryChanged.class, (node, at) -> new RecoveryChanged(node, at, partitionsLeftNow))) {
+                && events.emit(RecoveryChanged.class, (node, at) -> new RecoveryChanged(node, at, partitionsLeftNow))) {
             partitionsLeft = partitionsLeftNow;
         }
     }

@@ -61,7 +61,7 @@ final class ReplicaRequestHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRequestHandler.class);
 
-    /** The most forwarded writes that each of the two tables below remembers. */
+    /** The maximum number of forwarded writes that each of the two tables below remembers. */
     private static final int COPIES_MAX = 1_024;
 
     private final Replica replica;
@@ -108,7 +108,7 @@ final class ReplicaRequestHandler {
         try {
             new MetaStore(services.engine()).get(MetaKey.IDENTITY);
         } catch (StorageException e) {
-            // Answer all the same: requests see the failure at once, and go to another replica.
+            // Answer anyway: requests see the failure at once, and go to another replica.
             LOG.debug(
                     "a probe from {} found that the storage fails",
                     caller.peer().id(),
@@ -152,7 +152,7 @@ final class ReplicaRequestHandler {
         RecordPolicy policy = request.sync() ? store.policy().synced() : store.policy();
         ReplicaRole role = new ReplicaRole(request.hintFor());
         if (!request.hintFor().isEmpty() && !owners.isListed(key)) {
-            caller.reject(Rejection.Reason.HINTS_FULL, "this node joins or leaves the cluster");
+            caller.reject(Rejection.Reason.HINTS_FULL, "this node is joining or leaving the cluster");
             return;
         }
         boolean couldDrop = services.recovery().mayDrop(key.partition());
@@ -180,14 +180,14 @@ final class ReplicaRequestHandler {
         }
     }
 
-    /** A request has arrived. Returns what tells those who watch its key that it is answered. */
+    /** Returns a callback that emits {@code RequestServed}. */
     private Runnable served(Caller caller, StoredKey key) {
         if (!services.events().isWatching()) {
             return () -> {};
         }
         long arrivedNanos = services.runtime().nanoTime();
         return () -> services.events()
-                .tellWatchers(
+                .emitToWatchers(
                         key.toString(),
                         (node, at) -> new RequestServed(
                                 node,
@@ -206,7 +206,7 @@ final class ReplicaRequestHandler {
         if (owners.owns(key) != hintFor.isEmpty()) {
             return hintFor.isEmpty()
                     ? "this node is not an owner of " + key
-                    : "this node is an owner of " + key + ", and takes no hint of it for " + hintFor;
+                    : "this node is an owner of " + key + ", and stores no hint of it for " + hintFor;
         }
         for (String target : hintFor) {
             if (owners.owner(key, target) == null) {
@@ -258,7 +258,7 @@ final class ReplicaRequestHandler {
 
     private void answer(Caller caller, CoordinatePutResponse response) {
         if (response.failure() == Failure.NONE || response.outcome() == Outcome.UNKNOWN) {
-            // It may be sent again: its write id prevents that it is minted twice.
+            // It may be sent again: its write id keeps it from being minted twice.
             forwarded.remove(caller.id());
             applied.put(caller.id(), true);
         } else {

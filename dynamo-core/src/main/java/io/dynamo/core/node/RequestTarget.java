@@ -5,9 +5,8 @@ import io.dynamo.core.wire.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the partition and the key of another node's request. The partition decides on which lane it runs.
+ * Names the partition and the key of another node's request. The partition decides which lane runs it.
  *
- * @param partition the partition
  * @param key the key; null for requests that concern a whole partition
  */
 record RequestTarget(int partition, @Nullable StoredKey key) {

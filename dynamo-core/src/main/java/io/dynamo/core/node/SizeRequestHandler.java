@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how much this node stores of a partition. A small store is counted. Of a large one only a sample is read, so that
+ * Reports the size of this node's copy of a partition. A small store is counted. A large one is only sampled, so that
  * requests on the same lane do not wait long: the first digests, as these are sorted by a hash of their keys.
  */
 final class SizeRequestHandler {
@@ -59,7 +59,7 @@ final class SizeRequestHandler {
         }
     }
 
-    /** Measures a store with one of so many parts of the limits. */
+    /** Measures a store using the given fraction of the limits. */
     private static StoreSize size(StorageEngine engine, String store, int partition, int parts) {
         byte[] range = StoredKey.storeRange(store, partition);
         long keys = 0;
@@ -74,7 +74,7 @@ final class SizeRequestHandler {
                     bytes += record == null ? 0 : key.bytes().length + record.length;
                 }
                 if (++keys == DIGESTS_MAX / parts) {
-                    // The position of the last digest tells which share of all was read.
+                    // The position of the last digest shows what fraction was read.
                     keys = Math.round(keys * (double) Long.MAX_VALUE / (key.treePosition() >>> 1));
                     break;
                 }

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node that waits for the response to a request.
  *
- * @param peer the sender of the request
  * @param request the request id; 0 if the sender expects no response
  * @param timeoutMicros how long the sender waits, counted from sending
  */

@@ -20,7 +20,7 @@ public final class LaneRouting implements Supplier<RoutingTable> {
         return table;
     }
 
-    /** Uses another table from now on. Call it on the lane. */
+    /** Switches to a new table. Call it on the lane. */
     public void follow(RoutingTable next) {
         table = next;
     }

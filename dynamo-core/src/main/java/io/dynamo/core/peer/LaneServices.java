@@ -18,7 +18,6 @@ import java.util.function.Function;
  *
  * @param self this node, as it appears in preference lists
  * @param owners finds the owners of a key in the lane's routing table
- * @param replica the lane's records
  * @param policies returns the policy of a store by its name
  */
 public record LaneServices(

@@ -1,11 +1,11 @@
 package io.dynamo.core.peer;
 
-/** Hears which partitions of a lane this node owns. Called on the lane. */
+/** Receives the changes to the partitions of a lane that this node owns. Called on the lane. */
 public interface PartitionListener {
 
-    /** This node is an owner of a partition, or will be one when its partitions have moved. Told at the start as well. */
+    /** Called when this node becomes a current or next owner of a partition, and at the start. */
     void gained(int partition);
 
-    /** This node is no owner of a partition any more. */
+    /** Called when this node stops being an owner of a partition. */
     void lost(int partition);
 }

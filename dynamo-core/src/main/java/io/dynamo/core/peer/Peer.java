@@ -3,25 +3,17 @@ package io.dynamo.core.peer;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 
-/** Represents a member of the cluster as this node sees it; this node itself is one, too. Thread: any. */
+/** Represents a member of the cluster as this node sees it; this node itself is a peer too. Thread: any. */
 public interface Peer {
 
-    /**
-     * Returns its node id.
-     *
-     * @return as configured
-     */
+    /** Returns the node id. */
     String id();
 
-    /**
-     * Returns whether it is this node.
-     *
-     * @return true for one member
-     */
+    /** Returns whether the peer is this node. */
     boolean isSelf();
 
     /**
-     * Returns whether it is healthy. If it is not, a fallback is asked in its place, and it is asked last (Dynamo
+     * Returns whether the peer is healthy. If it is not, a fallback is asked in its place, and it is asked last (Dynamo
      * §4.6).
      *
      * @return true for self
@@ -31,7 +23,7 @@ public interface Peer {
     }
 
     /**
-     * Returns whether the failure detector of this node suspects it. Other nodes may see it differently (Dynamo
+     * Returns whether the failure detector of this node suspects the peer. Other nodes may see it differently (Dynamo
      * §4.8.3).
      *
      * @return true while it is to be asked last
@@ -39,14 +31,14 @@ public interface Peer {
     boolean isSuspected();
 
     /**
-     * Returns whether there is a working link to it.
+     * Returns whether there is a working link to the peer.
      *
      * @return true for self
      */
     boolean isLinked();
 
     /**
-     * Sends it a request.
+     * Sends a request to the peer.
      *
      * @param id the request id; 0 if no response is wanted
      * @param timeoutMicros how long this node waits
@@ -54,11 +46,11 @@ public interface Peer {
      */
     boolean send(long id, long timeoutMicros, Message.Request request);
 
-    /** Sends it the response to its request with this id. */
+    /** Sends the response to the peer's request with this id. */
     void reply(long id, Message.Response response);
 
     /**
-     * Returns the time after which its answer is overdue, estimated from recent response times.
+     * Returns the time after which the peer's answer is overdue, estimated from recent response times.
      *
      * @return nanoseconds; 0 if it was never asked
      */
@@ -71,21 +63,17 @@ public interface Peer {
      */
     void answered(long elapsedNanos);
 
-    /**
-     * Records a request that it can answer without any other node.
-     *
-     * @param nowNanos the present time
-     */
+    /** Records a request that the peer can answer without any other node. */
     void asked(long nowNanos);
 
-    /** Records that something arrived from it, even a late answer or a refusal. */
+    /** Records that something arrived from the peer, even a late answer or a refusal. */
     void replied();
 
-    /** Requests a probe of it: an answer is overdue, but another node may be the cause. */
+    /** Requests a probe of the peer: an answer is overdue, but another node may be the cause. */
     void doubted();
 
     /**
-     * Returns the cost of asking it. This node has the lowest, then come the fastest members, suspected ones, and
+     * Returns the cost of asking the peer. This node has the lowest, then come the fastest members, suspected ones, and
      * unreachable ones.
      *
      * @return a number for comparison only
@@ -98,8 +86,8 @@ public interface Peer {
     }
 
     /**
-     * Returns a number that changes when it comes back on another data directory. It may then lack writes that it has
-     * acknowledged before.
+     * Returns a number that changes when the peer comes back on another data directory. It may then lack writes that it
+     * has acknowledged before.
      *
      * @return a count kept by this node
      */
@@ -108,7 +96,7 @@ public interface Peer {
     }
 
     /**
-     * Returns how much background work its present request latency allows, as of its last heartbeat.
+     * Returns how much background work the peer's current request latency allows, as of its last heartbeat.
      *
      * @return {@link Handshake.Background#NONE} without a link
      */
@@ -117,8 +105,8 @@ public interface Peer {
     }
 
     /**
-     * Returns whether no other node may be stopped on its account, as of its last heartbeat: it has data to recover,
-     * writes to hand off, or no link to this node.
+     * Returns whether the peer is catching up as of its last heartbeat, so that no other node may be stopped: it has
+     * data to recover, writes to hand off, or no link to this node.
      *
      * @return false for this node itself
      */
@@ -126,13 +114,13 @@ public interface Peer {
         return false;
     }
 
-    /** Returns how many partitions it has yet to copy, as of its last heartbeat; 0 for this node itself. */
+    /** Returns how many partitions the peer has yet to copy, as of its last heartbeat; 0 for this node itself. */
     default int copying() {
         return 0;
     }
 
     /**
-     * Returns whether it was removed from the cluster, so that nobody waits for it.
+     * Returns whether the peer was removed from the cluster, so that no node waits for it.
      *
      * @return false for this node itself
      */
@@ -141,7 +129,7 @@ public interface Peer {
     }
 
     /**
-     * Returns why it cannot be reached.
+     * Returns why the peer cannot be reached.
      *
      * @return the reason; empty if it can be reached
      */

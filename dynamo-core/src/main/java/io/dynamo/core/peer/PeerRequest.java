@@ -32,10 +32,8 @@ public final class PeerRequest extends PendingRequest {
     /**
      * Sends a request.
      *
-     * @param requests the pending requests of the lane
      * @param answer receives the response, which may be a rejection, or null after the timeout; never before this
      *     returns
-     * @return the pending request
      */
     public static PeerRequest ask(
             PendingRequests requests,

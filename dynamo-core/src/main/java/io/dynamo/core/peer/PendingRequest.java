@@ -18,10 +18,8 @@ public abstract class PendingRequest {
     protected long wakeNanos;
 
     /**
-     * Begins a request.
-     *
      * @param requests the pending requests of the lane; the request adds itself before it sends anything
-     * @param timeoutNanos the time that it has
+     * @param timeoutNanos its timeout
      */
     protected PendingRequest(PendingRequests requests, long timeoutNanos) {
         this.requests = requests;
@@ -40,8 +38,8 @@ public abstract class PendingRequest {
     public abstract void onClose();
 
     /**
-     * Returns whether it may still send or merge versions of a key from before some time; see {@link
-     * PendingRequests#mayHold}.
+     * Returns whether it may still send or merge versions of a key from before the given time; see
+     * {@link PendingRequests#mayHold}.
      */
     protected boolean mayHold(StoredKey key, long beforeNanos) {
         return false;

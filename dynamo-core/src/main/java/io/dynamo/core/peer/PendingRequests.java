@@ -22,11 +22,6 @@ public final class PendingRequests {
     private long armedNanos = Long.MAX_VALUE;
 
     /**
-     * Starts without requests.
-     *
-     * @param runtime the clock and the timers
-     * @param lane the lane
-     * @param number its number
      * @param random draws the first request id: a response to an earlier incarnation then matches no request
      */
     public PendingRequests(NodeRuntime runtime, Lane lane, int number, RandomGenerator random) {
@@ -36,17 +31,11 @@ public final class PendingRequests {
         this.table = new PendingRequestTable(number, random.nextLong() >>> 25);
     }
 
-    /**
-     * Returns the lane that a response belongs to.
-     *
-     * @param request the id of the request
-     * @return the lane's number
-     */
+    /** Returns the lane that a response belongs to. */
     public static int laneOf(long request) {
         return PendingRequestTable.laneOf(request);
     }
 
-    /** Returns the lane. */
     public Lane lane() {
         return lane;
     }
@@ -114,12 +103,10 @@ public final class PendingRequests {
     }
 
     /**
-     * Returns whether a pending request may still send or merge versions of a key that it read before some time. As
-     * long as one may, purging a tombstone could bring a deleted value back.
+     * Returns whether a pending request may still send or merge versions of a key that it read before the given time.
+     * As long as one may, purging a tombstone could bring a deleted value back.
      *
-     * @param key the key
-     * @param beforeNanos the time
-     * @return true also for every pending write of the key: it may be a retry of an older one
+     * @return true also forevery pending write of the key: it may be a retry of an older one
      */
     public boolean mayHold(StoredKey key, long beforeNanos) {
         boolean[] any = {false};

@@ -10,18 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the owners of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, these are
- * the present and the next owners. Thread: any.
+ * Finds the owners of a key: the first N nodes of its preference list (Dynamo §4.3). While its partition moves, these
+ * are the current and the next owners. Thread: any.
  */
 public final class ReplicaLookup implements OwnedKeys {
 
     private final Supplier<RoutingTable> routing;
 
-    /**
-     * Creates the lookup.
-     *
-     * @param routing the current routing table
-     */
     public ReplicaLookup(Supplier<RoutingTable> routing) {
         this.routing = routing;
     }
@@ -57,7 +52,7 @@ public final class ReplicaLookup implements OwnedKeys {
         return rank < table.replicasMin() || rank < table.quorum(store).n();
     }
 
-    /** Returns whether this node is on the preference list of a key. A node that joins or leaves is on none. */
+    /** Returns whether this node is on the preference list of a key. A joining or leaving node is on none. */
     public boolean isListed(StoredKey key) {
         return routing.get().ownRank(key.partition()) < Integer.MAX_VALUE;
     }
@@ -65,7 +60,6 @@ public final class ReplicaLookup implements OwnedKeys {
     /**
      * Returns the owners of a key.
      *
-     * @param key the key
      * @return the owners, in the order of the preference list; next owners last
      */
     public List<Peer> of(StoredKey key) {
@@ -91,8 +85,6 @@ public final class ReplicaLookup implements OwnedKeys {
     /**
      * Returns an owner by its id.
      *
-     * @param key the key
-     * @param id a node id
      * @return null if the node is not an owner of the key
      */
     public @Nullable Peer owner(StoredKey key, String id) {
@@ -108,7 +100,6 @@ public final class ReplicaLookup implements OwnedKeys {
      * Returns the role in which this node stores a key for which it coordinates a write: owner, or fallback for all
      * owners.
      *
-     * @param key the key
      * @return the role; that of a fallback names every owner as a target
      */
     public ReplicaRole role(StoredKey key) {
@@ -118,7 +109,6 @@ public final class ReplicaLookup implements OwnedKeys {
     /**
      * Returns the ids of all owners of a key.
      *
-     * @param key the key
      * @return the ids, in the order of the preference list
      */
     public List<String> ids(StoredKey key) {

@@ -8,17 +8,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RoutingTable {
 
-    /**
-     * Returns the digest of the placement. Nodes with different digests reject each other's requests.
-     *
-     * @return the digest
-     */
+    /** Returns the digest of the placement. Nodes with different digests reject each other's requests. */
     long digest();
 
     /**
      * Returns the members that own partitions, in the order in which they are responsible for a partition (Dynamo §4.3).
      *
-     * @param partition the partition
      * @return not to be changed
      */
     Peer[] preferenceList(int partition);
@@ -26,7 +21,6 @@ public interface RoutingTable {
     /**
      * Returns N, R and W of a store.
      *
-     * @param store its name
      * @return the quorum, without a name if the store has none of its own; the first N nodes of a preference list own the keys of the store
      */
     StoreQuorum quorum(String store);
@@ -37,7 +31,6 @@ public interface RoutingTable {
     /**
      * Returns a second preference list while a partition moves to other owners: a write needs a quorum of both lists.
      *
-     * @param partition the partition
      * @return not to be changed; null if the partition does not move
      */
     default Peer @Nullable [] movingList(int partition) {
@@ -54,7 +47,7 @@ public interface RoutingTable {
         return ownRank(preferenceList(partition));
     }
 
-    /** Does the same for any list. */
+    /** Returns the place of this node in any list. */
     static int ownRank(Peer[] list) {
         for (int rank = 0; rank < list.length; rank++) {
             if (list[rank].isSelf()) {
@@ -75,7 +68,7 @@ public interface RoutingTable {
     }
 
     /**
-     * Returns all members that were not removed, also those without partitions.
+     * Returns all members that were not removed, including those without partitions.
      *
      * @return not to be changed
      */

@@ -33,7 +33,7 @@ public final class DataDirectoryRegistry {
 
     private final NodeServices services;
     private final MetaStore meta;
-    // Entries of members that are not configured at present: they may come back.
+    // Entries of members that are not currently configured: they may come back.
     private DirectoryTable absent;
     private volatile DirectoryTable table;
     // Whether the table has changes that are neither stored nor being written.
@@ -46,7 +46,6 @@ public final class DataDirectoryRegistry {
     /**
      * Reads the stored directories.
      *
-     * @param members the ids of all members
      * @throws StorageException if they cannot be read
      */
     public DataDirectoryRegistry(NodeServices services, Set<String> members) {
@@ -72,7 +71,7 @@ public final class DataDirectoryRegistry {
         absent = absent.only(id -> !id.equals(member));
     }
 
-    /** Returns the directories that this node knows of, by itself or from others. */
+    /** Returns the directories that this node knows of, at first hand or by gossip. */
     public DirectoryTable table() {
         return table;
     }
@@ -80,7 +79,6 @@ public final class DataDirectoryRegistry {
     /**
      * Decides whether a member on a directory is accepted.
      *
-     * @param nowNanos the time
      * @param isDeaf whether this node may have missed heartbeats lately
      * @throws StorageException if the stored directories cannot be read
      */
@@ -97,7 +95,7 @@ public final class DataDirectoryRegistry {
                             + " use its current directory, or an empty one"));
         }
         NavigableSet<DirectoryId> rivals = rivals(member, directory);
-        if (rivals.isEmpty() || known.present().contains(directory)) {
+        if (rivals.isEmpty() || known.current().contains(directory)) {
             heard.put(directory, nowNanos);
         }
         if (rivals.isEmpty()) {
@@ -107,7 +105,7 @@ public final class DataDirectoryRegistry {
         if (isDeaf.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
             return Judgement.of(Verdict.taken(
                     "node " + member + " has a new data directory, but its known one may still be in use: retrying;"
-                            + " if this lasts, two processes use this node id, so stop one"));
+                            + " if this persists, two processes use this node id, so stop one"));
         }
         return new Judgement(Verdict.DATA_LOST, rivals);
     }
@@ -115,7 +113,6 @@ public final class DataDirectoryRegistry {
     /**
      * The decision about a member.
      *
-     * @param verdict the answer
      * @param replaces the old directories that must be retired before the member is accepted
      */
     public record Judgement(Verdict verdict, NavigableSet<DirectoryId> replaces) {
@@ -130,13 +127,13 @@ public final class DataDirectoryRegistry {
     }
 
     /**
-     * Returns other directories that this member may run on. The directory that this node has linked to itself counts
-     * before what others report: otherwise two running nodes with one id could both be refused everywhere.
+     * Returns other directories that this member may run on. The directory that this node has linked to itself takes
+     * precedence over reports from others: otherwise two running nodes with one id could both be refused everywhere.
      */
     private NavigableSet<DirectoryId> rivals(String member, DirectoryId directory) {
         Entry known = table.of(member);
         byte[] own = meta.get(MetaKey.LINKED_DIRECTORY.of(member));
-        NavigableSet<DirectoryId> rivals = new TreeSet<>(known.present());
+        NavigableSet<DirectoryId> rivals = new TreeSet<>(known.current());
         if (own != null && !known.isRetired(DirectoryId.of(own))) {
             rivals.clear();
             rivals.add(DirectoryId.of(own));
@@ -201,7 +198,7 @@ public final class DataDirectoryRegistry {
         return withTable(MetaKey.LINKED_DIRECTORY.of(member).put(batch, directory.bytes()));
     }
 
-    /** Notes that the batch of {@link #remember} failed; the next write includes the table. */
+    /** Records that the batch of {@link #remember} failed; the next write includes the table. */
     public void notRemembered() {
         isUnwritten = true;
     }

@@ -58,7 +58,7 @@ public final class DataLossDetector {
         if (state == State.UNKNOWN || state == State.FIRST_START) {
             LOG.warn(
                     "node {}: data was lost: {} knows an earlier data directory of this node. Writes are accepted;"
-                            + " reads of a partition are served once it was compared with its other owners",
+                            + " reads of a partition are served once it has been compared with its other owners",
                     services.id(),
                     member);
         }
@@ -93,7 +93,7 @@ public final class DataLossDetector {
     /** Once all members have accepted this node and none knows an earlier directory, no data was lost. */
     public void decideIfAllLetUsIn(WriteBatch batch) {
         if (notAcceptedBy().isEmpty()) {
-            StartupCheckpoint.told(recovery.putFirstStart(batch));
+            StartupCheckpoint.acknowledged(recovery.putFirstStart(batch));
         }
     }
 

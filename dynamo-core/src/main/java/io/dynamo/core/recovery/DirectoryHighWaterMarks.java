@@ -62,7 +62,7 @@ public final class DirectoryHighWaterMarks {
         }
     }
 
-    /** What was last stored of it, and when. */
+    /** The state that was last stored, and when. */
     private record HighWaterMark(long commits, long nanos) {}
 
     public DirectoryHighWaterMarks(MetaStore meta) {
@@ -83,7 +83,7 @@ public final class DirectoryHighWaterMarks {
         return known.isLaterThan(checkpoint.startedMillis(), checkpoint.commits())
                 // States recorded since then are of incarnations that did not reach all members.
                 || known.startedMillis() < checkpoint.sinceMillis()
-                        && known.isLaterThan(checkpoint.untoldMillis(), checkpoint.untoldCommits());
+                        && known.isLaterThan(checkpoint.earlierMillis(), checkpoint.earlierCommits());
     }
 
     /** Records the state that a member reports. */

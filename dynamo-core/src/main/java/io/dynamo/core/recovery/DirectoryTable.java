@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 
 /**
  * The data directories of all members: which are in use and which were replaced. Nodes gossip it (Dynamo §4.8.1).
- * Merging is commutative, associative and idempotent, so all nodes reach the same table. A replaced directory stays so.
+ * Merging is commutative, associative and idempotent, so all nodes reach the same table. A replaced directory stays
+ * replaced.
  *
  * <p>For each member the last {@value #KEPT} replaced directories are kept. A node that was away for longer may report
- * an older one as present; then it conflicts with the one in use, and {@link DataDirectoryRegistry} decides.
+ * an older one as current; then it conflicts with the one in use, and {@link DataDirectoryRegistry} decides.
  *
  * <p>Immutable.
  */
@@ -43,14 +44,14 @@ public final class DirectoryTable {
     /**
      * The directories of one member.
      *
-     * @param present directories that some node has accepted and none has retired
+     * @param current directories that some node has accepted and none has retired
      * @param retired replaced directories with the order of their replacement, as known by the node that retired them
      */
-    public record Entry(NavigableSet<DirectoryId> present, NavigableMap<DirectoryId, Integer> retired) {
+    public record Entry(NavigableSet<DirectoryId> current, NavigableMap<DirectoryId, Integer> retired) {
 
-        /** Creates an entry: removes retired directories from the present ones, and the oldest above the limit. */
-        static Entry of(Collection<DirectoryId> present, Map<DirectoryId, Integer> retired) {
-            NavigableSet<DirectoryId> left = new TreeSet<>(present);
+        /** Creates an entry: removes retired directories from the current ones, and the oldest above the limit. */
+        static Entry of(Collection<DirectoryId> current, Map<DirectoryId, Integer> retired) {
+            NavigableSet<DirectoryId> left = new TreeSet<>(current);
             left.removeAll(retired.keySet());
             while (left.size() > KEPT) {
                 left.remove(left.last());
@@ -77,11 +78,11 @@ public final class DirectoryTable {
         }
 
         private Entry merge(Entry other) {
-            NavigableSet<DirectoryId> bothPresent = new TreeSet<>(present);
-            bothPresent.addAll(other.present);
+            NavigableSet<DirectoryId> bothCurrent = new TreeSet<>(current);
+            bothCurrent.addAll(other.current);
             NavigableMap<DirectoryId, Integer> bothRetired = new TreeMap<>(retired);
             other.retired.forEach((directory, ordinal) -> bothRetired.merge(directory, ordinal, Math::max));
-            return of(bothPresent, bothRetired);
+            return of(bothCurrent, bothRetired);
         }
     }
 
@@ -104,7 +105,7 @@ public final class DirectoryTable {
     public String memberOf(int tag) {
         for (Map.Entry<String, Entry> member : entries.entrySet()) {
             Entry known = member.getValue();
-            if (Stream.concat(known.present().stream(), known.retired().keySet().stream())
+            if (Stream.concat(known.current().stream(), known.retired().keySet().stream())
                     .anyMatch(directory -> Incarnation.tagOf(directory.bytes()) == tag)) {
                 return member.getKey();
             }
@@ -131,7 +132,7 @@ public final class DirectoryTable {
 
     /** Adds an accepted directory of a member, unless it was retired. */
     DirectoryTable with(String member, DirectoryId directory) {
-        return of(member).present().contains(directory)
+        return of(member).current().contains(directory)
                 ? this
                 : merge(new DirectoryTable(one(member, Entry.of(List.of(directory), new TreeMap<>()))));
     }

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes a {@link DirectoryTable} for disk and wire: {@code [format 1][CRC32C of the rest][number of members]}, then
- * for each member {@code [length, node id][number present][number retired][directory]*[directory, ordinal]*}. Equal
+ * for each member {@code [length, node id][number current][number retired][directory]*[directory, ordinal]*}. Equal
  * tables have equal bytes.
  */
 public final class DirectoryTableCodec {
@@ -38,7 +38,7 @@ public final class DirectoryTableCodec {
         int bytes = HEADER + Short.BYTES;
         for (Map.Entry<String, Entry> member : entries.entrySet()) {
             bytes += 3 + idBytes(member).length;
-            bytes += member.getValue().present().size() * DirectoryId.BYTES;
+            bytes += member.getValue().current().size() * DirectoryId.BYTES;
             bytes += member.getValue().retired().size() * (DirectoryId.BYTES + Integer.BYTES);
         }
         ByteBuffer out = ByteBuffer.allocate(bytes);
@@ -46,9 +46,9 @@ public final class DirectoryTableCodec {
         for (Map.Entry<String, Entry> member : entries.entrySet()) {
             byte[] id = idBytes(member);
             out.put((byte) id.length).put(id);
-            out.put((byte) member.getValue().present().size());
+            out.put((byte) member.getValue().current().size());
             out.put((byte) member.getValue().retired().size());
-            member.getValue().present().forEach(directory -> directory.put(out));
+            member.getValue().current().forEach(directory -> directory.put(out));
             member.getValue().retired().forEach((directory, ordinal) -> {
                 directory.put(out);
                 out.putInt(ordinal);
@@ -94,14 +94,14 @@ public final class DirectoryTableCodec {
     }
 
     private static Entry entry(ByteBuffer in) {
-        int presentCount = in.get() & 0xff;
+        int currentCount = in.get() & 0xff;
         int retiredCount = in.get() & 0xff;
-        if (presentCount > DirectoryTable.KEPT || retiredCount > DirectoryTable.KEPT) {
-            throw new IllegalArgumentException(presentCount + " directories present and " + retiredCount + " retired");
+        if (currentCount > DirectoryTable.KEPT || retiredCount > DirectoryTable.KEPT) {
+            throw new IllegalArgumentException(currentCount + " current directories and " + retiredCount + " retired");
         }
-        List<DirectoryId> present = new ArrayList<>(presentCount);
-        for (int i = 0; i < presentCount; i++) {
-            present.add(DirectoryId.take(in));
+        List<DirectoryId> current = new ArrayList<>(currentCount);
+        for (int i = 0; i < currentCount; i++) {
+            current.add(DirectoryId.take(in));
         }
         Map<DirectoryId, Integer> retired = new TreeMap<>();
         for (int i = 0; i < retiredCount; i++) {
@@ -112,7 +112,7 @@ public final class DirectoryTableCodec {
             }
             retired.put(directory, ordinal);
         }
-        return Entry.of(present, retired);
+        return Entry.of(current, retired);
     }
 
     private static int checksum(byte[] bytes) {

@@ -84,12 +84,12 @@ public final class StaleDiskDetector {
         isKnown = true;
         LOG.warn(
                 "node {}: data directory was restored from an old copy, as {} reports: {}. Writes are accepted; reads"
-                        + " of a partition are served once it was compared with its other owners",
+                        + " of a partition are served once it has been compared with its other owners",
                 services.id(),
                 member,
                 theirs.reason());
         recovery.markRolledBack(partitions.get());
-        services.meta().sync(StartupCheckpoint.told(new WriteBatch()), () -> {}, this::logNotStored);
+        services.meta().sync(StartupCheckpoint.acknowledged(new WriteBatch()), () -> {}, this::logNotStored);
         return true;
     }
 
@@ -100,7 +100,7 @@ public final class StaleDiskDetector {
                 failure.getMessage());
     }
 
-    /** Returns whether a heartbeat has its sender's purge progress, or need not have it. */
+    /** Returns whether a heartbeat has its sender's purge progress, or does not need it. */
     public boolean hasProgress(PeerLink member, Handshake handshake) {
         return !handshake.state().isLinked() || member.isCompared(handshake.session());
     }
@@ -109,7 +109,7 @@ public final class StaleDiskDetector {
      * Compares the purge progress of a member with this node's own disk.
      *
      * @return null if it may be linked, otherwise the reason
-     * @throws StorageException if the disk cannot be read at present
+     * @throws StorageException if the disk cannot be read right now
      */
     @Nullable
     public String problem(PeerLink member, Handshake handshake) {
@@ -148,7 +148,7 @@ public final class StaleDiskDetector {
 
     /**
      * Returns the partitions in which this disk lacks purges that it had agreed to. If it is known to be an old copy,
-     * also those in which it lacks any vote.
+     * also returns those in which it lacks any vote.
      */
     private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
         Map<Integer, Long> own = new TreeMap<>();

@@ -31,7 +31,7 @@ public final class CommitBatch {
     private @Nullable StorageException failure;
     private volatile boolean isEnded;
 
-    /** Hears how a batch has ended, before anyone who waits for it. */
+    /** Learns how a batch has ended, before the callbacks that wait for it. */
     @FunctionalInterface
     public interface Follower {
 
@@ -42,7 +42,7 @@ public final class CommitBatch {
     /** A write id stored by this batch. */
     record Remembered(WriteId id, WriteIdEntry entry) {}
 
-    /** Returns the writes, to add some. */
+    /** Returns the writes, so that the caller can add to them. */
     public WriteBatch writes() {
         return writes;
     }
@@ -57,8 +57,8 @@ public final class CommitBatch {
         waiting.add(done);
     }
 
-    /** Adds something to tell when the engine has the batch. */
-    public void tellAfter(Runnable event) {
+    /** Adds an action that emits events once the engine has the batch. */
+    public void emitAfter(Runnable event) {
         if (events.isEmpty()) {
             events = new ArrayList<>();
         }
@@ -85,8 +85,8 @@ public final class CommitBatch {
         return failure;
     }
 
-    /** Tells the followers how the batch has ended. */
-    public void tellFollowers() {
+    /** Notifies the followers that the batch has ended. */
+    public void notifyFollowers() {
         for (Follower follower : followers) {
             follower.ended(failure != null);
         }

@@ -24,9 +24,6 @@ final class CommitQueue {
     private @Nullable Lane lane;
 
     /**
-     * Creates an empty queue.
-     *
-     * @param engine the storage
      * @param ended receives each batch after the engine has written or rejected it
      */
     CommitQueue(StorageEngine engine, Consumer<CommitBatch> ended) {
@@ -40,7 +37,7 @@ final class CommitQueue {
     }
 
     void write(CommitBatch batch) {
-        Lane home = Objects.requireNonNull(lane, "confineTo comes first");
+        Lane home = Objects.requireNonNull(lane, "call confineTo first");
         underWay.add(batch);
         try {
             engine.write(batch.writes, batch.durability, failure -> {
@@ -53,7 +50,7 @@ final class CommitQueue {
             batch.end(e);
             batch.met.set(true);
         }
-        // An engine that was done before it returned saves the way over the lane's queue.
+        // If the engine finished before it returned, skip the lane's queue.
         if (!batch.met.compareAndSet(false, true)) {
             goOn();
         }

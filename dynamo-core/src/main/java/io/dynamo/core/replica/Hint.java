@@ -19,7 +19,7 @@ public record Hint(List<String> targets, long sinceMillis) {
         targets = List.copyOf(new TreeSet<>(targets));
     }
 
-    /** Returns whether nobody waits for the record. */
+    /** Returns whether no owner waits for the record. */
     public boolean isNone() {
         return targets.isEmpty();
     }

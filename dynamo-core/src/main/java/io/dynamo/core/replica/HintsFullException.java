@@ -6,8 +6,6 @@ public final class HintsFullException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Creates the refusal.
-     *
      * @param bytesMax the limit that is reached
      */
     public HintsFullException(long bytesMax) {

@@ -4,7 +4,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 
-/** Recognizes what was purged lately, so that late messages do not bring it back. Called on the lane. */
+/** Recognizes recently purged data, so that late messages do not bring it back. Called on the lane. */
 public interface PurgeFilter {
 
     /** Nothing was purged. */

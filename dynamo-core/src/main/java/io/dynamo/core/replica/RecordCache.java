@@ -175,7 +175,7 @@ public interface RecordCache {
         for (Version version : record.set().versions()) {
             // Twice: the value, and its encoded form, which the version set may keep.
             bytes += 100 + 2L * version.valueBytes();
-            // A version may keep the whole record alive that it arrived in.
+            // A version may keep alive the whole record that it arrived in.
             Slice content = version.content();
             bytes += content == null ? 0 : Math.max(0, content.array().length - content.length() - LITTLE);
         }

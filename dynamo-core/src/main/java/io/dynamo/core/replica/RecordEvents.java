@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Tells listeners of the hints and the watched records that a commit has changed. Thread: any. */
+/** Emits events for the hints and the watched records that a commit has changed. Thread: any. */
 public final class RecordEvents {
 
     private final EventSink sink;
@@ -29,12 +29,12 @@ public final class RecordEvents {
         this.members = members;
     }
 
-    /** The engine has a batch. */
+    /** Called when the engine has a batch. */
     void committed(CommitBatch batch, Replica replica) {
         batch.events.forEach(Runnable::run);
         if (sink.isWatching()) {
             for (StoredKey key : new LinkedHashSet<>(batch.keys)) {
-                sink.tellWatchers(key.toString(), (node, at) -> new RecordChanged(node, at, replica.show(key)));
+                sink.emitToWatchers(key.toString(), (node, at) -> new RecordChanged(node, at, replica.show(key)));
             }
         }
     }

@@ -21,7 +21,7 @@ final class ReplacedWrites {
 
     private static final int WIDTH = 6;
 
-    // Write id and dot of each entry, side by side. A page exists from its first entry on: a node of few writes stays
+    // Write id and dot of each entry, side by side. A page exists from its first entry on: a node with few writes stays
     // small.
     private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_OF_A_PAGE][];
 

@@ -76,7 +76,7 @@ public final class Replica {
     }
 
     /**
-     * Sets who takes part in the commits. Call it before the first task of the lane.
+     * Sets the participants of the commits. Call it before the first task of the lane.
      *
      * @param filter recognizes what was purged
      * @param all the participants, in the order in which they are asked; only the first may refuse
@@ -98,7 +98,6 @@ public final class Replica {
     /**
      * Reads a key, and answers when the result is durable.
      *
-     * @param key the key
      * @param answer receives the versions or the failure
      */
     public void read(StoredKey key, Answer answer) {
@@ -106,9 +105,8 @@ public final class Replica {
     }
 
     /**
-     * Does the same for background work, without adding the record to the cache.
+     * Reads a key for background work, without adding the record to the cache.
      *
-     * @param key the key
      * @param answer receives the versions or the failure
      */
     public void inspect(StoredKey key, Answer answer) {
@@ -125,7 +123,7 @@ public final class Replica {
     }
 
     /**
-     * Shows to a tool what this node stores of a key.
+     * Reads this node's record of a key for a tool.
      *
      * @throws StorageException if it cannot be read
      */
@@ -142,9 +140,7 @@ public final class Replica {
     /**
      * Merges a record received from another owner.
      *
-     * @param key the key
      * @param incoming the received versions and context
-     * @param store how the store keeps its records
      * @param done receives null or the failure when the result is as durable as the store promises
      */
     public void merge(
@@ -155,13 +151,11 @@ public final class Replica {
     /**
      * Merges the record that the coordinator of a write sends.
      *
-     * @param key the key
      * @param incoming the received versions and context
      * @param forgotten context entries that the coordinator truncated with this write; they are removed after merging
-     * @param store how the store keeps its records
      * @param role whether this node is an owner of the key or a fallback
      * @param done receives null or the failure when the result is as durable as the store promises
-     * @return whether the other owners should hear of the result: it replaces a late repeat, which they may keep
+     * @return whether the other owners should receive the result: it replaces a late repeat, which they may keep
      * @throws HintsFullException if this node is a fallback and has no room for the hint; nothing was applied
      */
     public boolean merge(
@@ -177,7 +171,7 @@ public final class Replica {
             VersionSet sent = purged.withoutPruned(key, incoming);
             VersionSet known = sent.replacingRepeats(id -> writeIds.isReplaced(key, record.set(), id));
             VersionSet received = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), known) : known;
-            // If truncation is off here, ignore what others truncate.
+            // If truncation is off here, ignore the truncations of other nodes.
             CausalContext truncated = store.entriesMax() == Truncation.OFF ? CausalContext.EMPTY : forgotten;
             StoredRecord merged = record.merge(received)
                     .without(truncated, incarnations.current())
@@ -204,7 +198,6 @@ public final class Replica {
     /**
      * The result of a write created by this node.
      *
-     * @param dot the dot of the new version
      * @param set the record after the write, to be sent to the other replicas
      * @param forgotten context entries that were truncated here and are to be removed by the other replicas
      */
@@ -213,12 +206,8 @@ public final class Replica {
     /**
      * Creates the version of a write, and stages the record.
      *
-     * @param key the key
-     * @param write the write
-     * @param store how the store keeps its records
      * @param role whether this node is an owner of the key or a fallback, which stores a hint
      * @param done receives null or the failure when the write is durable here
-     * @return the new version
      * @throws StorageException if the record cannot be read
      * @throws StorageFailedException if the storage accepts no writes; nothing was applied
      * @throws HintsFullException if this node is a fallback and has no room for the hint; nothing was applied
@@ -232,7 +221,7 @@ public final class Replica {
         require(key, role);
         Incarnation incarnation = incarnations.current();
         if (incarnation == null) {
-            throw new StorageFailedException("the storage takes no writes: " + incarnations.problem(), null);
+            throw new StorageFailedException("the storage accepts no writes: " + incarnations.problem(), null);
         }
         StoredRecord record = load(key);
         long wallMicros = runtime.wallMicros();
@@ -240,7 +229,7 @@ public final class Replica {
         long trusted = HybridClock.at(wallMicros + skewMicrosMax);
         long known = Math.max(
                 record.set().highestTimestamp(trusted), write.seenTimestamp() > trusted ? 0 : write.seenTimestamp());
-        // What stays beside the new version was written before it, whatever the clock said.
+        // The siblings of the new version were written before it, whatever the clock said.
         long floor =
                 store.lastWriteOnly() ? known : Math.max(known, record.set().highestTimestampUnseenBy(write.seen()));
         long timestamp = HybridClock.next(wallMicros, floor);
@@ -281,7 +270,6 @@ public final class Replica {
     /**
      * A version that an earlier attempt of a write has created.
      *
-     * @param dot the dot of the version
      * @param isHeld whether the record still contains the dot; if not, the hint was delivered, or its commit has failed
      */
     public record Remembered(Dot dot, boolean isHeld) {}
@@ -289,8 +277,6 @@ public final class Replica {
     /**
      * Returns the version that an earlier attempt of a write has created; null if none is known.
      *
-     * @param key the key
-     * @param id the write id
      * @throws io.dynamo.api.WriteIdException if the id was used for another key
      */
     public @Nullable Remembered remembered(StoredKey key, WriteId id) {
@@ -306,9 +292,6 @@ public final class Replica {
     /**
      * Returns the dot under which a record has seen a write, live or replaced.
      *
-     * @param key its key
-     * @param set the record
-     * @param id the write
      * @return empty if the write is not known, or the storage cannot be read
      */
     public Optional<Dot> seenAs(StoredKey key, VersionSet set, WriteId id) {
@@ -320,17 +303,11 @@ public final class Replica {
         }
     }
 
-    /**
-     * Stores the id of a write after the fact, because its caller was told UNKNOWN and may retry it.
-     *
-     * @param key the key
-     * @param id the write id
-     * @param dot the dot of its version
-     */
+    /** Stores the id of a write after the fact, because its caller got UNKNOWN and may retry it. */
     public void remember(StoredKey key, WriteId id, Dot dot) {
         CommitBatch batch = batch();
         writeIds.add(batch, key, id, dot);
-        // The caller has been told that it may retry, also after a crash.
+        // The caller may retry, even after a crash.
         batch.raiseTo(Durability.SYNC);
     }
 
@@ -346,7 +323,7 @@ public final class Replica {
         writeIds.mayBeIn(partition);
     }
 
-    /** Notes that this node owns other keys from now on. */
+    /** Called when the keys that this node owns have changed. */
     public void ownersChanged() {
         // A cached hint may be a record now, or the reverse.
         stored.forget();
@@ -379,7 +356,7 @@ public final class Replica {
         }
         staged.finished(batch, failure, stored::show);
         writeIds.finished(batch);
-        batch.tellFollowers();
+        batch.notifyFollowers();
         batch.waiting.forEach(waiting -> waiting.accept(failure));
         if (failure == null) {
             events.committed(batch, this);
@@ -445,11 +422,9 @@ public final class Replica {
     /**
      * Stages a change that background work makes.
      *
-     * @param key the key
-     * @param before the present record
+     * @param before the current record
      * @param after the new one; {@link StoredRecord#NONE} to delete it
      * @param durability what the commit has to guarantee
-     * @return the commit
      */
     public CommitBatch stage(StoredKey key, StoredRecord before, StoredRecord after, Durability durability) {
         return stage(key, before, after, durability, false);
@@ -471,7 +446,7 @@ public final class Replica {
     }
 
     /** Returns the current incarnation; null while the storage accepts no writes. */
-    public @Nullable Incarnation present() {
+    public @Nullable Incarnation incarnation() {
         return incarnations.current();
     }
 
@@ -485,7 +460,7 @@ public final class Replica {
         return staged.get(key) != null;
     }
 
-    /** Returns the commit of the present drain of the lane, to add to it. */
+    /** Returns the commit of the current drain of the lane, so that the caller can add to it. */
     public CommitBatch batch() {
         CommitBatch batch = open;
         if (batch == null) {

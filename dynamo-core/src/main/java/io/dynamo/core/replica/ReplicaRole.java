@@ -3,7 +3,7 @@ package io.dynamo.core.replica;
 import java.util.List;
 
 /**
- * Tells in which role a node stores a write: as an owner of the key, or as a fallback with a hint (Dynamo §4.6).
+ * The role in which a node stores a write: as an owner of the key, or as a fallback with a hint (Dynamo §4.6).
  *
  * @param targets the owners that the hint is for; empty if the node is an owner itself
  */

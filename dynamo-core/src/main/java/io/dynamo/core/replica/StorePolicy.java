@@ -3,12 +3,11 @@ package io.dynamo.core.replica;
 /**
  * Defines how requests of one store are coordinated.
  *
- * @param name the store's name
  * @param policy how replicas store the records
  * @param syncsOne whether one of the N replicas has to sync each write (Dynamo §6.1)
  * @param blindPut whether a write without a context is accepted
  * @param siblingsMax the maximum number of siblings after a write
- * @param siblingsWarn the number of siblings from which on a warning is logged
+ * @param siblingsWarn the number of siblings from which a warning is logged
  * @param recordBytesMax the maximum size of a record
  */
 public record StorePolicy(

@@ -26,13 +26,6 @@ public final class StoredRecord {
     // Computed on first use; the next write of the key needs it again.
     private @Nullable Digest digest;
 
-    /**
-     * Creates a record.
-     *
-     * @param set its versions and context
-     * @param own see {@link #own}
-     * @param hint see {@link #hint}
-     */
     public StoredRecord(VersionSet set, @Nullable Actor own, Hint hint) {
         this.set = set;
         this.own = own;
@@ -68,7 +61,7 @@ public final class StoredRecord {
         return known != null ? known : digest(key, Digest.sha256());
     }
 
-    /** Does the same with the caller's hash function. */
+    /** Computes the digest with the caller's hash function. */
     public Digest digest(StoredKey key, MessageDigest sha) {
         Digest known = digest;
         if (known == null) {
@@ -109,8 +102,8 @@ public final class StoredRecord {
      * Removes context entries that were truncated or pruned. Actors of the current incarnation stay: their next dots
      * continue from here.
      */
-    public StoredRecord without(CausalContext forgotten, @Nullable Incarnation present) {
-        VersionSet rest = set.without(forgotten, actor -> present != null && present.drew(actor));
+    public StoredRecord without(CausalContext forgotten, @Nullable Incarnation current) {
+        VersionSet rest = set.without(forgotten, actor -> current != null && current.drew(actor));
         if (rest == set) {
             return this;
         }

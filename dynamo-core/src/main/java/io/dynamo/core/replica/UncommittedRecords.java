@@ -22,8 +22,6 @@ final class UncommittedRecords {
     /**
      * A staged record.
      *
-     * @param record the record
-     * @param batch the commit that contains it
      * @param isAhead whether the write was acknowledged before its commit
      * @param isOwned whether it was staged as a record of this node, not as a hint
      */

@@ -10,7 +10,6 @@ import java.util.Arrays;
  * Stores the dot of a write under its write id: {@code [partition][time][random] -> [dot][key]}. The expired entries of
  * a partition are one range of keys.
  *
- * @param dot the dot of the write
  * @param key the engine's key of the record
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cluster, and the owners of its partitions. Immutable. States are numbered, and the one with the
- * highest number counts.
+ * The members of the cluster, and the owners of its partitions. Immutable. States are numbered, and the highest number
+ * wins.
  *
  * <pre>
  *          other members, or another N      the next owners              all members
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  *             another change, or its abort     a next owner is dead
  * </pre>
  *
- * <p>From COPYING to SWITCHING a write needs a quorum of the present and of the next owners. Reads ask the next owners
+ * <p>From COPYING to SWITCHING a write needs a quorum of the current and of the next owners. Reads ask the next owners
  * from SWITCHING on. So each read quorum meets each write quorum, although not all nodes know the same phase.
  */
 public final class ClusterState {
 
-    /** The start of the reason why a node stops when it is no member any more. */
+    /** The start of the reason why a node stops when it is no longer a member. */
     public static final String REMOVED = "removed from the cluster: ";
 
     /** Returns the reason why a node is refused for good. */
@@ -63,22 +63,19 @@ public final class ClusterState {
 
     /** How a member belongs to the cluster. */
     public enum Standing {
-        /** It is to own partitions. */
+        /** The member owns partitions, or will. */
         JOINED,
-        /** It hands its partitions over. */
+        /** The member is handing its partitions over. */
         LEAVING,
-        /** It is gone for good. Nobody waits for it, and it is refused. */
+        /** The member is gone for good. No node waits for it, and it is refused. */
         REMOVED
     }
 
     /**
      * A member.
      *
-     * @param id the node id
      * @param address the address at which others reach it
      * @param weight its share of the partitions, relative to the others
-     * @param zone its zone
-     * @param standing how it belongs to the cluster
      * @param directory identifies the data directory with which it joined; 0 if it did not join by itself
      */
     public record Member(String id, Address address, int weight, String zone, Standing standing, int directory) {
@@ -144,7 +141,7 @@ public final class ClusterState {
         return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
     }
 
-    /** Returns the number of changes of state since the first one. */
+    /** Returns the number of state changes since the first one. */
     public long number() {
         return number;
     }
@@ -153,7 +150,7 @@ public final class ClusterState {
         return phase;
     }
 
-    /** Returns all members, sorted by id; also those that were removed. */
+    /** Returns all members, sorted by id, including removed ones. */
     public List<Member> members() {
         return members;
     }
@@ -166,7 +163,7 @@ public final class ClusterState {
     }
 
     /** Returns the ids of the members that have not been removed, sorted. */
-    public List<String> present() {
+    public List<String> currentIds() {
         return members.stream()
                 .filter(member -> member.standing() != Standing.REMOVED)
                 .map(Member::id)
@@ -181,7 +178,7 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Returns the present owners. */
+    /** Returns the current owners. */
     public Placement owners() {
         return owners;
     }
@@ -196,7 +193,7 @@ public final class ClusterState {
         return phase == Phase.SWITCHING && next != null ? next : owners;
     }
 
-    /** Returns the other owners of which a write needs a quorum as well; null if no partition moves. */
+    /** Returns the other owners among which a write also needs a quorum; null if no partition moves. */
     public @Nullable Placement others() {
         return phase == Phase.SWITCHING ? owners : next;
     }
@@ -204,7 +201,6 @@ public final class ClusterState {
     /**
      * Returns the partitions of which a node is an owner, now or next.
      *
-     * @param id the node
      * @param n returns the largest N of a store in a placement
      */
     public BitSet ownedBy(String id, ToIntFunction<Placement> n) {
@@ -215,12 +211,12 @@ public final class ClusterState {
         return owned;
     }
 
-    /** Returns whether the next owners of some store are more or fewer than the present ones. */
+    /** Returns whether some store has a different number of next owners than current ones. */
     public boolean changesN() {
         return next != null && !next.hasSameN(owners);
     }
 
-    /** Returns a digest of the present and the next owners. Nodes with different ones refuse each other's requests. */
+    /** Returns a digest of the current and the next owners. Nodes with different ones refuse each other's requests. */
     public long digest() {
         return next == null ? owners.digest() : owners.digest() ^ Long.rotateLeft(next.digest(), 1);
     }
@@ -228,21 +224,20 @@ public final class ClusterState {
     /**
      * Returns the successor in which a node belongs to the cluster.
      *
-     * @param member the node
      * @throws IllegalArgumentException if it cannot join
      */
     public ClusterState join(Member member) {
         Member known = member(member.id());
         if (known != null && known.standing() == Standing.JOINED && !known.isExpected()) {
-            throw new IllegalArgumentException("node " + member.id() + " is a member already, at " + known.address());
+            throw new IllegalArgumentException("node " + member.id() + " is already a member, at " + known.address());
         }
         if (known != null && known.standing() == Standing.REMOVED && member.isOn(known.directory())) {
             // It repeats the request with which it joined, and its join was aborted meanwhile.
             throw new IllegalArgumentException(removed(member.id()));
         }
-        if (!present().contains(member.id()) && present().size() >= owners.partitions()) {
+        if (!currentIds().contains(member.id()) && currentIds().size() >= owners.partitions()) {
             throw new IllegalArgumentException("the cluster has a member for each of its " + owners.partitions()
-                    + " partitions (cluster.partitions): no other one can join");
+                    + " partitions (cluster.partitions): no more nodes can join");
         }
         return change(all -> {
             all.removeIf(one -> one.id().equals(member.id()));
@@ -261,7 +256,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the successor without a member that is dead. Its copies are made again from the other owners.
+     * Returns the successor without a member that is dead. Its copies are restored from the other owners.
      *
      * @throws IllegalArgumentException if it cannot be removed
      */
@@ -312,29 +307,32 @@ public final class ClusterState {
         }
         List<Member> all = new ArrayList<>(members);
         if (joined().equals(List.of(id))) {
-            if (standing == Standing.LEAVING || present().size() == 1) {
+            if (standing == Standing.LEAVING || currentIds().size() == 1) {
                 throw new IllegalArgumentException("node " + id + " is the last member: its data would be lost");
             }
-            // Nobody is left to take over the partitions of the leaving members.
+            // No member is left to take over the partitions of the leaving members.
             all.replaceAll(Member::staying);
         }
         all.replaceAll(one -> one.id().equals(id) ? one.as(standing) : one);
         if (standing != Standing.REMOVED || !isSwitching()) {
             return change(ignored -> all);
         }
-        // Without a member that gets partitions, the present owners have more data than the next ones.
+        // Without a member that gets partitions, the current owners have more data than the next ones.
         Phase then = phase == Phase.COPYING || latest().givesTo(id, owners) ? Phase.COPYING : phase;
         return with(number + 1, then, all, owners, next);
     }
 
-    /** Returns whether reads move to other owners. Until all members know it, the owners stay the same, also if one dies. */
+    /**
+     * Returns whether reads move to other owners. Until all members know it, the owners stay the same, even if one
+     * dies.
+     */
     private boolean isSwitching() {
         return phase == Phase.SWITCHING || isTurningBack();
     }
 
-    /** Returns whether reads ask the present owners again, because a next one has died after they had asked that. */
+    /** Returns whether reads ask the current owners again, because a next owner died after reads had switched to it. */
     private boolean isTurningBack() {
-        List<String> alive = present();
+        List<String> alive = currentIds();
         return phase == Phase.COPYING && latest().members().stream().anyMatch(owner -> !alive.contains(owner.id()));
     }
 
@@ -354,7 +352,7 @@ public final class ClusterState {
     public ClusterState abort() {
         if (phase == Phase.SWITCHING) {
             throw new IllegalArgumentException(
-                    "too late to abort: reads ask the new owners already; undo the change by another one");
+                    "too late to abort: reads already go to the new owners; undo the change with another one");
         }
         return change(
                 all -> {
@@ -374,7 +372,7 @@ public final class ClusterState {
         if (latest().quorums().contains(wanted)) {
             return this;
         }
-        // The configuration may change meanwhile, and the present owners must not.
+        // The configuration may change meanwhile, and the current owners must not.
         Placement explicit = owners.with(both(List.of(configured), owners.quorums()));
         return with(number, phase, members, explicit, next)
                 .change(all -> all, both(latest().quorums(), List.of(wanted)));
@@ -384,14 +382,14 @@ public final class ClusterState {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /** Returns the next owners, or the present ones if no partition moves. */
+    /** Returns the next owners, or the current ones if no partition moves. */
     public Placement latest() {
         return next == null ? owners : next;
     }
 
     /**
-     * Returns whether another state may be one of the same cluster. Clusters may have one name, and are told apart by the
-     * members before their first change.
+     * Returns whether another state may belong to the same cluster. Clusters may share a name, and are distinguished by
+     * their members before their first change.
      */
     public boolean isRelated(ClusterState other) {
         return owners.partitions() == other.owners.partitions()
@@ -409,9 +407,9 @@ public final class ClusterState {
     }
 
     private ClusterState with(
-            long newNumber, Phase newPhase, List<Member> all, Placement present, @Nullable Placement then) {
+            long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement then) {
         return new ClusterState(
-                origin == 0 ? origin(members) : origin, configuredN, newNumber, newPhase, all, present, then);
+                origin == 0 ? origin(members) : origin, configuredN, newNumber, newPhase, all, current, then);
     }
 
     private static int origin(List<Member> first) {
@@ -463,7 +461,7 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the successor after all members have done their part in the present phase.
+     * Returns the successor after all members have done their part in the current phase.
      *
      * @throws IllegalStateException if no partition moves
      */
@@ -492,6 +490,6 @@ public final class ClusterState {
 
     @Override
     public String toString() {
-        return "state " + number + " " + phase + " " + present();
+        return "state " + number + " " + phase + " " + currentIds();
     }
 }

@@ -14,10 +14,9 @@ final class DraftPlacement {
     private final List<DraftReplicas> replicas;
 
     /**
-     * Begins with the present owners.
+     * Begins with the current owners.
      *
-     * @param from the present placement
-     * @param members the members of the next one
+     * @param members the members of the next placement
      * @param quotas how many partitions each of them is to own
      * @param ns each N that a store has
      */
@@ -32,7 +31,8 @@ final class DraftPlacement {
             owners[partition] = indexes[from.owner(partition)];
             lacking[owners[partition]]--;
         }
-        // Walks and uneven copies add up over all N, but one N alone can move too many copies: so that costs more.
+        // Walks and uneven copies add up over all N, but one N alone can move too many copies, so that is weighted
+        // more.
         replicas = ns.stream()
                 .map(n -> new DraftReplicas(from, all, staying, owners, lacking, n, ns.size()))
                 .toList();
@@ -65,7 +65,7 @@ final class DraftPlacement {
         return cost;
     }
 
-    /** Gives a partition to a member, and returns what that has cost. */
+    /** Gives a partition to a member, and returns the cost. */
     double give(int partition, int member) {
         int former = owners[partition];
         lacking[former]++;

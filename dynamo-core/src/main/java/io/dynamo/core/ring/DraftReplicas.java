@@ -15,13 +15,16 @@ final class DraftReplicas {
     /** The cost of one step of a walk. Members and zones that take turns on the ring keep later changes cheap. */
     private static final double STEP = 0.03;
 
-    /** The cost of a member with more or fewer copies than is fair: so much for the square of them, over its fair share. */
+    /**
+     * The cost of a member with more or fewer copies than is fair: this factor times the squared difference, divided by
+     * its fair share.
+     */
     private static final double UNEVEN = 0.5;
 
     private final int n;
     private final int needless;
     private final int[] owners;
-    private final int[][] present;
+    private final int[][] current;
     private final int[][] replicas;
     private final int[] walked;
     // By member: first those of the next placement, then those that leave.
@@ -35,14 +38,12 @@ final class DraftReplicas {
     private double cost;
 
     /**
-     * Begins with the present owners.
+     * Begins with the current owners.
      *
-     * @param from the present placement
-     * @param all the members of the next one, and then those that leave
-     * @param staying the number of members of the next one
+     * @param all the members of the next placement, and then those that leave
+     * @param staying the number of members of the next placement
      * @param owners the index of the owner, by partition; the draft changes it, and then calls {@link #follow}
-     * @param lacking how many partitions each member is still to get
-     * @param n the number of replicas of each partition
+     * @param lacking how many partitions each member still has to get
      * @param needless the cost of a copy that moves needlessly
      */
     DraftReplicas(Placement from, List<RingMember> all, int staying, int[] owners, int[] lacking, int n, int needless) {
@@ -54,7 +55,7 @@ final class DraftReplicas {
         List<String> names = all.stream().map(RingMember::zone).distinct().toList();
         int[] indexes = from.members().stream().mapToInt(all::indexOf).toArray();
         double weights = members.stream().mapToLong(RingMember::weight).sum();
-        present = new int[owners.length][];
+        current = new int[owners.length][];
         replicas = new int[owners.length][0];
         walked = new int[owners.length];
         zones = all.stream().mapToInt(member -> names.indexOf(member.zone())).toArray();
@@ -66,7 +67,7 @@ final class DraftReplicas {
         zoneCount = (int) Arrays.stream(zones, 0, staying).distinct().count();
         for (int partition = 0; partition < owners.length; partition++) {
             isPresent[owners[partition]] = true;
-            present[partition] = Arrays.stream(from.preferenceList(partition))
+            current[partition] = Arrays.stream(from.preferenceList(partition))
                     .limit(n)
                     .map(old -> indexes[old])
                     .toArray();
@@ -76,7 +77,7 @@ final class DraftReplicas {
         }
     }
 
-    /** Updates the replicas after a partition has got another owner, and returns what that has cost. */
+    /** Updates the replicas after a partition has changed its owner, and returns the cost. */
     double follow(int partition, int former) {
         cost = 0;
         addCopies(former, n);
@@ -121,10 +122,10 @@ final class DraftReplicas {
         int gained = 0;
         for (int member : replicas[partition]) {
             addCopies(member, sign);
-            gained += isPresent[member] && !contains(present[partition], member) ? 1 : 0;
+            gained += isPresent[member] && !contains(current[partition], member) ? 1 : 0;
         }
         int lost = 0;
-        for (int member : present[partition]) {
+        for (int member : current[partition]) {
             lost += member < staying && !contains(replicas[partition], member) ? 1 : 0;
         }
         cost += sign * (needless * Math.min(gained, lost) + STEP * walked[partition]);

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * <p>Partitions are assigned in ring order. Each goes to the zone, and in it to the member, that is furthest below its
  * share. So a member's partitions are spread evenly, and every stretch of the ring has all zones. If several members
- * are about equally far below their shares, the one that has been near the present neighbours least often gets it. So
+ * are about equally far below their shares, the one that has been near the current neighbours least often gets it. So
  * the load of a failed node falls on many others (P15).
  */
 final class PartitionAssignment {
@@ -106,7 +106,9 @@ final class PartitionAssignment {
         return zoneOf[member] == zone && given[member] < quotas[member];
     }
 
-    /** Returns whether the next partition of one is due at an earlier point of the ring than that of the other. */
+    /**
+     * Returns whether the next partition of one member is due at an earlier point of the ring than that of the other.
+     */
     private static boolean isDueBefore(int a, int b, int[] given, int[] quotas) {
         return due(a, given) * quotas[b] < due(b, given) * quotas[a];
     }

@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
  * The first owner and the preference list of each partition (Dynamo §4.3). Immutable; every node computes the same placement
  * from the same members.
  *
- * <p>A preference list starts at the owner of the partition and walks the ring clockwise, taking each physical node
- * once. Its first N nodes are the primaries; the others are fallbacks for them (§4.6). N is configured, or was changed
- * on the running cluster: then the placement has it.
+ * <p>A preference list starts at the first owner of the partition and walks the ring clockwise, taking each physical
+ * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). N is configured, or
+ * was changed on the running cluster: then the placement has it.
  */
 public final class Placement {
 
@@ -51,7 +51,6 @@ public final class Placement {
      *
      * @param members the members in any order, with distinct ids
      * @param partitions the number of partitions, Q
-     * @return the placement
      * @throws IllegalArgumentException if there are more members than partitions, no members, or an id twice
      */
     public static Placement of(List<RingMember> members, int partitions) {
@@ -67,7 +66,6 @@ public final class Placement {
      *
      * @param members the members, sorted by id
      * @param owners the index of the owner, by partition
-     * @return the placement
      * @throws IllegalArgumentException if an owner is not a member, or the members are not sorted
      */
     public static Placement withOwners(List<RingMember> members, int[] owners) {
@@ -130,17 +128,13 @@ public final class Placement {
         return members;
     }
 
-    /**
-     * Returns the number of partitions.
-     *
-     * @return Q
-     */
+    /** Returns the number of partitions. */
     public int partitions() {
         return owners.length;
     }
 
     /**
-     * Returns the owner of a partition, its coordinator by default.
+     * Returns the first owner of a partition, its coordinator by default.
      *
      * @param partition 0 to Q-1
      * @return the index of the member

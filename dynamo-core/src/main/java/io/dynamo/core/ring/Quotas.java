@@ -10,12 +10,11 @@ import java.util.stream.IntStream;
 final class Quotas {
 
     /**
-     * What a member has before a change.
+     * A member's holdings before a change.
      *
-     * @param weight its weight
      * @param partitions those that it owns
      * @param surplus its copies beyond N for each of these
-     * @param limit the most partitions that it is to own afterwards
+     * @param limit the maximum number of partitions that it may own afterwards
      */
     private record Claim(int weight, int partitions, int surplus, int limit) {}
 
@@ -46,7 +45,10 @@ final class Quotas {
         return quotas;
     }
 
-    /** If several members have the same claim to one more, one that has it keeps it: the one with the fewest copies. */
+    /**
+     * If several members have the same claim to one more partition, a member that already has it keeps it, starting
+     * with the one that has the fewest copies.
+     */
     private static int[] divide(List<Claim> members, int partitions) {
         long total = members.stream().mapToLong(Claim::weight).sum();
         int[] quotas = new int[members.size()];
@@ -82,11 +84,9 @@ final class Quotas {
      * Divides the partitions among the zones, and those of each zone among its members. A zone that comes or goes changes
      * the shares of all others in proportion.
      *
-     * @param from the present placement
-     * @param members the members of the next one
-     * @param n the number of replicas of each partition
-     * @param part how far the zones go from their present shares (0) to those by weight (1)
-     * @param limit a member gets no more partitions once it owns so many
+     * @param members the members of the next placement
+     * @param part how far the zones go from their current shares (0) to those by weight (1)
+     * @param limit a member gets no more partitions once it owns this many
      */
     static int[] byZone(Placement from, List<RingMember> members, int n, double part, int limit) {
         List<Claim> claims = claims(from, members, n, limit);

@@ -11,12 +11,12 @@ import java.util.Objects;
  * Gives each member its share of the partitions after members have joined or left, and moves few copies (Dynamo §6.2,
  * strategy 3).
  *
- * <p>Members below their share take partitions from those above it or gone, each time the one that costs least. If one
- * member replaces another, it gets exactly the partitions of that one.
+ * <p>Members below their share take partitions from members above their share or gone, each time the partition that
+ * costs least. If one member replaces another, it gets exactly the other's partitions.
  *
- * <p>A partition that changes its zone can move copies in both zones. So zones go all the way to their exact shares, or a
- * part of it, or keep what they have: whichever spreads the copies most evenly and moves at most 1.2 times as many as
- * necessary, for each N in use. Later changes go on from there.
+ * <p>A partition that changes its zone can move copies in both zones. So zones go all the way to their exact shares, or
+ * a part of it, or keep what they have: whichever spreads the copies most evenly and moves at most 1.2 times as many as
+ * necessary, for each N in use. Later changes continue from there.
  *
  * <p>A member holds at most one copy of a partition. If it owns much more than 1/N of the ring, each further partition
  * moves copies between the others. So if too many copies move, members get partitions only up to a limit. The limit is
@@ -26,20 +26,20 @@ final class Rebalancing {
 
     private static final double MOVED_MAX = 1.2;
 
-    /** How far the zones may go from their present shares to their exact ones. */
+    /** How far the zones may go from their current shares to their exact ones. */
     private static final double[] PARTS_OF_THE_WAY = {1, 0.5, 0.25, 0.125, 0};
 
     /** The parts of the way that are tried with each lower limit; fewer, to bound the work. */
     private static final double[] ALL_OR_NOTHING = {1, 0};
 
-    /** Each limit of the partitions of a member is this part of the one before. */
+    /** Each limit on a member's partitions is this fraction of the previous limit. */
     private static final double NEXT_LIMIT = 0.8;
 
     private static final Comparator<Option> BETTER_FIRST = Comparator.<Option>comparingDouble(
                     option -> Math.max(MOVED_MAX, option.moved()))
             .thenComparingDouble(Option::unevenness);
 
-    /** A member chooses among so many partitions each time; on a large ring among fewer, to bound the work. */
+    /** A member chooses among this many partitions each time; on a large ring among fewer, to bound the work. */
     private static final int CHOICES = 64;
 
     private static final int CHOICES_IN_ALL = 1 << 19;
@@ -55,7 +55,7 @@ final class Rebalancing {
      * A possible next placement.
      *
      * @param moved the copies that move, divided by those that new members get or leaving ones had; for the worst N
-     * @param unevenness is least if the members have partitions and copies in proportion to their weights
+     * @param unevenness lowest if the members have partitions and copies in proportion to their weights
      */
     private record Option(Placement placement, double moved, double unevenness) {}
 
@@ -68,25 +68,24 @@ final class Rebalancing {
     /**
      * Computes the next placement.
      *
-     * @param present the present one
-     * @param members the members of the next one, sorted by id
+     * @param members the members of the next placement, sorted by id
      * @param ns each N that a store has, the default one first
-     * @return the next placement; the present one if it suits the members
+     * @return the next placement; the current one if it suits the members
      * @throws IllegalArgumentException if there are more members than partitions, or one has another weight or zone
      */
-    static Placement of(Placement present, List<RingMember> members, List<Integer> ns) {
-        Placement.checkCount(members.size(), present.partitions());
-        present.members().forEach(owner -> checkUnchanged(owner, members));
-        Placement from = withHeirs(present, members);
+    static Placement of(Placement current, List<RingMember> members, List<Integer> ns) {
+        Placement.checkCount(members.size(), current.partitions());
+        current.members().forEach(owner -> checkUnchanged(owner, members));
+        Placement from = withHeirs(current, members);
         return from.members().equals(members) ? from : new Rebalancing(from, members, ns).best();
     }
 
-    /** A state has one weight and zone for each id, and the present preference lists depend on them. */
+    /** A state has one weight and zone for each id, and the current preference lists depend on them. */
     private static void checkUnchanged(RingMember owner, List<RingMember> members) {
         if (members.stream().anyMatch(member -> member.id().equals(owner.id()) && !member.equals(owner))) {
-            throw new IllegalArgumentException(
-                    "node " + owner.id() + " still owns partitions with node.weight = " + owner.weight()
-                            + " and node.zone = \"" + owner.zone() + "\": it can get others when the change has ended");
+            throw new IllegalArgumentException("node " + owner.id() + " still owns partitions with node.weight = "
+                    + owner.weight() + " and node.zone = \"" + owner.zone()
+                    + "\": it can change them when the change has ended");
         }
     }
 
@@ -110,9 +109,9 @@ final class Rebalancing {
         return best.placement();
     }
 
-    /** Gives the partitions of each member that leaves to a new one with its weight and zone, if there is one. */
-    private static Placement withHeirs(Placement present, List<RingMember> members) {
-        List<RingMember> heirs = new ArrayList<>(present.members());
+    /** Gives the partitions of each member that leaves to a new member with its weight and zone, if there is one. */
+    private static Placement withHeirs(Placement current, List<RingMember> members) {
+        List<RingMember> heirs = new ArrayList<>(current.members());
         for (RingMember added : members) {
             if (!heirs.contains(added)) {
                 heirs.stream()
@@ -123,13 +122,13 @@ final class Rebalancing {
                         .ifPresent(old -> heirs.set(heirs.indexOf(old), added));
             }
         }
-        if (heirs.equals(present.members())) {
-            return present;
+        if (heirs.equals(current.members())) {
+            return current;
         }
         List<RingMember> sorted =
                 heirs.stream().sorted(Comparator.comparing(RingMember::id)).toList();
-        int[] owners = new int[present.partitions()];
-        Arrays.setAll(owners, partition -> sorted.indexOf(heirs.get(present.owner(partition))));
+        int[] owners = new int[current.partitions()];
+        Arrays.setAll(owners, partition -> sorted.indexOf(heirs.get(current.owner(partition))));
         return Placement.withOwners(sorted, owners);
     }
 

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
  *
  * <p>A key's position is the upper half of its MD5 hash (P13). Partition p contains the positions from p/Q of the ring
  * (inclusive) to (p+1)/Q (exclusive). Its token is at its end: a key belongs to the first token <em>larger</em> than
- * its position, also if it is exactly on one (P14, traps T34). If Q is not a power of two, boundaries are rounded up to
+ * its position, even if it is exactly on one (P14, traps T34). If Q is not a power of two, boundaries are rounded up to
  * the next position.
  */
 public final class Ring {
@@ -29,12 +29,7 @@ public final class Ring {
      */
     public record Hash(long position, long treePosition) {}
 
-    /**
-     * Hashes a key.
-     *
-     * @param key the key's bytes
-     * @return the hash
-     */
+    /** Hashes a key. */
     public static Hash hash(byte[] key) {
         ByteBuffer md5 = ByteBuffer.wrap(md5().digest(key));
         return new Hash(md5.getLong(), md5.getLong());
@@ -43,7 +38,6 @@ public final class Ring {
     /**
      * Returns a key's position: the upper 64 bits of its hash.
      *
-     * @param key the key's bytes
      * @return an unsigned number
      */
     public static long position(byte[] key) {
@@ -58,7 +52,7 @@ public final class Ring {
      * @return 0 to Q-1
      */
     public static int partition(long position, int partitions) {
-        // Upper half of the 128-bit product position * Q, unsigned: exact for every Q, not only powers of two.
+        // Upper half of the 128-bit product position * Q, unsigned: exact forevery Q, not only powers of two.
         long high = Math.multiplyHigh(position, partitions);
         return (int) (position < 0 ? high + partitions : high);
     }

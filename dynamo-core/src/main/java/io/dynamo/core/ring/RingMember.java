@@ -3,19 +3,12 @@ package io.dynamo.core.ring;
 /**
  * A node on the ring.
  *
- * @param id the node id
  * @param weight the share of the partitions relative to other members, from 1
  * @param zone the location; preference lists spread over zones
  */
 public record RingMember(String id, int weight, String zone) {
 
-    /**
-     * Checks the range.
-     *
-     * @param id see the record
-     * @param weight see the record
-     * @param zone see the record
-     */
+    /** Checks the range. */
     public RingMember {
         if (id.isBlank() || weight < 1) {
             throw new IllegalArgumentException("member '" + id + "' has weight " + weight

@@ -34,10 +34,7 @@ public final class StoredKey {
     /**
      * Creates the stored key of an application's key.
      *
-     * @param store the store's name
-     * @param key the application's key
      * @param partitions the number of partitions, Q
-     * @return the stored key
      */
     public static StoredKey of(String store, byte[] key, int partitions) {
         Ring.Hash place = Ring.hash(key);
@@ -52,7 +49,6 @@ public final class StoredKey {
      * Parses a key of the engine.
      *
      * @param bytes a key of the records space
-     * @return the stored key
      */
     public static StoredKey parse(byte[] bytes) {
         return parse(
@@ -67,13 +63,7 @@ public final class StoredKey {
         return new StoredKey(store, partitionOf(bytes), bytes, treePosition);
     }
 
-    /**
-     * Returns the prefix of all keys of a store in a partition.
-     *
-     * @param store the store's name
-     * @param partition the partition
-     * @return the prefix
-     */
+    /** Returns the prefix of all keys of a store in a partition. */
     public static byte[] storeRange(String store, int partition) {
         byte[] name = store.getBytes(StandardCharsets.UTF_8);
         if (name.length == 0 || name.length > STORE_BYTES_MAX) {
@@ -88,12 +78,7 @@ public final class StoredKey {
         return prefix;
     }
 
-    /**
-     * Returns the prefix of all keys of a partition.
-     *
-     * @param partition the partition
-     * @return the prefix
-     */
+    /** Returns the prefix of all keys of a partition. */
     public static byte[] partitionRange(int partition) {
         return new byte[] {(byte) (partition >>> 8), (byte) partition};
     }
@@ -101,7 +86,6 @@ public final class StoredKey {
     /**
      * Returns the end of a partition's range.
      *
-     * @param partition the partition
      * @return the first key after it; null for the last possible partition
      */
     public static byte @Nullable [] endOfPartition(int partition) {
@@ -129,7 +113,6 @@ public final class StoredKey {
     /**
      * Returns whether a store may have this name.
      *
-     * @param store a name
      * @return false if it is empty or too long
      */
     public static boolean isStoreName(String store) {
@@ -141,7 +124,6 @@ public final class StoredKey {
      * Returns the first key after all keys with a prefix.
      *
      * @param prefix the prefix; not all 0xff
-     * @return the end of the range
      */
     public static byte[] endOf(byte[] prefix) {
         int last = prefix.length - 1;
@@ -153,11 +135,7 @@ public final class StoredKey {
         return end;
     }
 
-    /**
-     * Returns the store's name.
-     *
-     * @return the name
-     */
+    /** Returns the store's name. */
     public String store() {
         return store;
     }
@@ -180,11 +158,7 @@ public final class StoredKey {
         return bytes;
     }
 
-    /**
-     * Returns the key's position in the partition's Merkle tree.
-     *
-     * @return see {@link Ring.Hash}
-     */
+    /** Returns the key's position in the partition's Merkle tree. */
     public long treePosition() {
         return treePosition;
     }
@@ -208,7 +182,6 @@ public final class StoredKey {
      * Parses a key of the {@code MERKLE} space.
      *
      * @param tree the result of {@link #treeKey()}
-     * @return the stored key
      */
     public static StoredKey ofTreeKey(byte[] tree) {
         int prefix = prefixLength(tree);
@@ -222,11 +195,7 @@ public final class StoredKey {
         return PARTITION_BYTES + 1 + (bytes[PARTITION_BYTES] & 0xff);
     }
 
-    /**
-     * Returns the application's key.
-     *
-     * @return a copy
-     */
+    /** Returns the application's key. */
     public byte[] key() {
         return Arrays.copyOfRange(bytes, prefixLength(bytes), bytes.length);
     }

@@ -25,12 +25,10 @@ public final class Lane {
     private final AtomicInteger pending = new AtomicInteger();
 
     /**
-     * Creates an idle lane.
-     *
      * @param runtime runs the tasks that a drain leaves
      * @param endOfDrain runs on the lane after each drain
-     * @param broken called if a task throws: the lane goes on, the node should not. Marks the node before anything else,
-     *     as it may throw for the same reason as the task
+     * @param broken called if a task throws: the lane continues, but the node should not. Marks the node before
+     *     anything else, as it may throw for the same reason as the task
      */
     public Lane(NodeRuntime runtime, Runnable endOfDrain, Consumer<Throwable> broken) {
         this.runtime = runtime;
@@ -85,7 +83,7 @@ public final class Lane {
     }
 
     private void enter(Runnable task, int tasksMax) {
-        // The count alone does not tell whose task is done: a task that this thread queued earlier may still wait while
+        // The count alone does not say whose task is done: a task that this thread queued earlier may still wait while
         // its count was used up by another one. So run in place only if the queue is empty.
         if (waiting.isEmpty() && pending.compareAndSet(0, 1)) {
             run(task);

@@ -4,10 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from partition numbers to a lane's state of them. It is read for every request: open addressing in flat arrays
+ * A map from partition numbers to a lane's state for them. It is read forevery request: open addressing in flat arrays
  * avoids the cache misses of a table of objects.
- *
- * @param <V> the value type
  */
 public final class PerPartition<V> {
 
@@ -17,13 +15,11 @@ public final class PerPartition<V> {
     private @Nullable Object[] values = {};
     private int used;
 
-    /** Creates an empty table. */
     public PerPartition() {}
 
     /**
      * Returns the value of a partition.
      *
-     * @param partition the partition's number
      * @return the value; null if there is none
      */
     @SuppressWarnings("unchecked") // only put fills it
@@ -35,7 +31,6 @@ public final class PerPartition<V> {
      * Stores the value of a partition.
      *
      * @param partition the partition's number, not negative
-     * @param value the value
      */
     public void put(int partition, V value) {
         if (2 * used >= numbers.length) {
@@ -49,11 +44,7 @@ public final class PerPartition<V> {
         values[slot] = value;
     }
 
-    /**
-     * Removes the value of a partition.
-     *
-     * @param partition the partition's number
-     */
+    /** Removes the value of a partition. */
     public void remove(int partition) {
         if (used > 0) {
             // Keep the number: a lane has few partitions, and this one may come back.

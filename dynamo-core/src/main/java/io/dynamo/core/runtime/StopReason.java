@@ -23,7 +23,7 @@ public final class StopReason {
     /** Returns the first reason; empty while the node serves. */
     public String get() {
         return reason.isEmpty() && isBroken
-                ? BROKEN + ": the JVM lacked memory or stack for a task, and to say more"
+                ? BROKEN + ": the JVM lacked memory or stack for a task, and for a fuller report"
                 : reason;
     }
 
@@ -57,7 +57,7 @@ public final class StopReason {
             LOG.error("node {}: stopped, as the JVM lacked memory or stack for a task: restart the node", node, cause);
         } else {
             LOG.error(
-                    "node {}: a broken invariant, this is a defect: please report it, and restart the node",
+                    "node {}: a broken invariant, which is a defect: please report it, and restart the node",
                     node,
                     cause);
         }

@@ -51,7 +51,7 @@ final class EntryArena {
         return new EntryArena(chunks.clone(), large.clone());
     }
 
-    /** Tells whether so much space is wasted that the arena should be compacted. */
+    /** Returns whether so much space is wasted that the arena should be compacted. */
     boolean isSparse() {
         return wasted > live / 4 + CHUNK_BYTES_MIN;
     }
@@ -127,7 +127,7 @@ final class EntryArena {
     }
 
     private static int readInt(byte[] chunk, int offset) {
-        // A ByteBuffer would be garbage of each look-up, and Lincheck cannot follow a VarHandle into an array of bytes.
+        // A ByteBuffer would be garbage on each look-up, and Lincheck cannot follow a VarHandle into an array of bytes.
         return chunk[offset] << 24
                 | (chunk[offset + 1] & 0xff) << 16
                 | (chunk[offset + 2] & 0xff) << 8

@@ -39,7 +39,7 @@ final class MemoryStorageEngine implements StorageEngine {
      */
     private static final int RESERVE_SHARE = 8;
 
-    /** The estimated bytes that deleting a record adds beside its key: an entry that tells when to purge it. */
+    /** The estimated bytes that deleting a record adds beside its key: an entry that records when to purge it. */
     private static final int PURGE_ENTRY_BYTES = ENTRY_OVERHEAD_BYTES + 9;
 
     private final Map<KeySpace, PrefixTables> maps = new EnumMap<>(KeySpace.class);
@@ -48,7 +48,7 @@ final class MemoryStorageEngine implements StorageEngine {
     private final AtomicLong bytes = new AtomicLong();
     private final LongAdder entries = new LongAdder();
     private final LongAdder records = new LongAdder();
-    // What deletes of all records would add. It is kept free, so that a full engine can be emptied.
+    // The space that deleting all records would take. It is kept free, so that a full engine can be emptied.
     private final LongAdder deleteBytes = new LongAdder();
     private volatile boolean closed;
 

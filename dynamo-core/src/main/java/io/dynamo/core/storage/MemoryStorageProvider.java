@@ -9,7 +9,6 @@ public final class MemoryStorageProvider implements StorageProvider {
 
     private static final long DEFAULT_MAX_BYTES = 256L << 20;
 
-    /** Creates the provider. */
     public MemoryStorageProvider() {}
 
     @Override
@@ -32,7 +31,6 @@ public final class MemoryStorageProvider implements StorageProvider {
      * Returns the default of {@code max-bytes}.
      *
      * @param nodes the number of nodes that share the heap
-     * @return the limit of one of them
      */
     public static long defaultOfEach(int nodes) {
         return defaultBytesMax(Runtime.getRuntime().maxMemory() / nodes);

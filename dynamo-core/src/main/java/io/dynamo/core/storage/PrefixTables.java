@@ -73,7 +73,7 @@ final class PrefixTables {
     }
 
     /**
-     * Returns the present entries of a range; each table is sorted when the iterator reaches it. Without an upper
+     * Returns the current entries of a range; each table is sorted when the iterator reaches it. Without an upper
      * bound, {@code to} is null.
      */
     Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {

@@ -37,8 +37,6 @@ final class MemberPoll {
     /**
      * Starts a poll.
      *
-     * @param home the lane
-     * @param members the members to ask
      * @param tries how often a silent member is asked
      * @param done receives the answers by member; silent members are missing
      */
@@ -56,7 +54,7 @@ final class MemberPoll {
     private void ask(List<Peer> members) {
         triesLeft--;
         requests.clear();
-        // One more than the members, so that early answers do not end the poll before all are asked.
+        // One more than the members, so that early answers do not end the poll before all members have been asked.
         open = members.size() + 1;
         for (Peer member : members) {
             if (member.isSelf()) {

@@ -53,10 +53,10 @@ final class ObsoleteEntries {
     /**
      * Returns whether all of these entries may be pruned. Never true for entries under which this node still writes.
      */
-    boolean mayPrune(VersionSet set, CausalContext entries, long nowMillis, @Nullable Incarnation present) {
+    boolean mayPrune(VersionSet set, CausalContext entries, long nowMillis, @Nullable Incarnation current) {
         List<Actor> actors = entries.actors();
-        return present != null
-                && actors.stream().noneMatch(present::drew)
+        return current != null
+                && actors.stream().noneMatch(current::drew)
                 && prunable(set, nowMillis)
                         .only(new TreeSet<>(actors)::contains)
                         .equals(entries);

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes tombstones and obsolete version-vector entries in the partitions of one lane. Looks regularly for records
+ * Removes tombstones and obsolete version-vector entries in the partitions of one lane. Checks regularly for records
  * that are old enough. In partitions where this node is the first owner, starts a {@link PurgeRound}. Also answers the
  * rounds of other nodes.
  *
@@ -42,7 +42,7 @@ public final class PurgeLane implements PartitionListener {
     private final Tombstones tombstones;
     private final long everyNanos;
     private final SortedSet<Integer> partitions = new TreeSet<>();
-    // The highest round number heard of, by partition.
+    // The highest round number seen, by partition.
     private final SortedMap<Integer, Long> epochs = new TreeMap<>();
     private final TreeSet<Integer> running = new TreeSet<>();
     // Running polls; closing the lane abandons them.
@@ -65,8 +65,8 @@ public final class PurgeLane implements PartitionListener {
     }
 
     /**
-     * Returns the interval between two looks at a partition, or 0 if purging is off. It is off if anti-entropy is: only
-     * by that does a replica learn of a purge that it has missed.
+     * Returns the interval between two checks of a partition, or 0 if purging is off. It is off if anti-entropy is:
+     * that is the only way for a replica to learn of a purge that it has missed.
      */
     public static long everyNanos(NodeSettings.AntiEntropy settings) {
         return settings.every()
@@ -86,7 +86,7 @@ public final class PurgeLane implements PartitionListener {
         blockedBy(partition, List.of());
     }
 
-    /** Starts the regular looks, if purging is enabled. */
+    /** Starts the regular checks, if purging is enabled. */
     public void start() {
         if (everyNanos > 0) {
             later(services.runtime().random("purge-" + requests.number()).nextLong(everyNanos), this::round);
@@ -134,7 +134,7 @@ public final class PurgeLane implements PartitionListener {
     }
 
     private void look(int partition) {
-        // A next owner has no part in purging yet, and could bring back what it copied before.
+        // A next owner has no part in purging yet, and could bring back versions that it copied earlier.
         if (running.contains(partition)
                 || services.recovery().isIncomplete(partition)
                 || services.routing().isMoving()) {

@@ -5,11 +5,11 @@ import io.dynamo.core.versioning.VersionSet;
 import java.util.function.Predicate;
 
 /**
- * Settings: how old deleted records and obsolete version-vector entries must be before a purge round may remove them.
+ * Defines how old deleted records and obsolete version-vector entries must be before a purge round may remove them.
  *
  * @param millis the minimum age, by the wall clock of each owner
  * @param isNoted whether this node looks for records to purge; it agrees to purges of other nodes in any case
- * @param entries the number of obsolete entries from which on a record is looked at; 0 for never
+ * @param entries the number of obsolete entries from which a record is examined; 0 for never
  * @param isLastWriteOnly whether the last write wins in a store, so that its readers see one version of a record
  */
 public record PurgePolicy(long millis, boolean isNoted, int entries, Predicate<String> isLastWriteOnly) {

@@ -22,8 +22,8 @@ import java.util.List;
 final class PurgeQueue {
 
     /**
-     * Stands where digests have the length of the store's name, which is never 0. So entries sort before all digests of
-     * their partition, see {@link StoredKey#digestsOf}.
+     * Takes the place where digests have the length of the store's name, which is never 0. So entries sort before all
+     * digests of their partition, see {@link StoredKey#digestsOf}.
      */
     private static final byte MARK = 0;
 
@@ -121,7 +121,7 @@ final class PurgeQueue {
         return due;
     }
 
-    /** Corrects an entry whose time is too early, or whose record needs none any more. */
+    /** Corrects an entry whose time is too early, or whose record no longer needs one. */
     void correct(Due met, long dueMillis, CommitBatch batch) {
         batch.writes().delete(KeySpace.MERKLE, met.entry());
         stage(met.key(), NEVER, dueMillis, batch);

@@ -42,10 +42,10 @@ final class PurgeRequestHandler {
     }
 
     /**
-     * The keys of a round that are watched since QUIESCE.
+     * The keys of a round that have been watched since QUIESCE.
      *
      * @param cleared the keys for which this node has nothing that could bring back an older version
-     * @param confirmed the records that this node confirmed last, and may be told to remove
+     * @param confirmed the records that this node confirmed last, and may be ordered to remove
      */
     private record Watch(
             String sender,

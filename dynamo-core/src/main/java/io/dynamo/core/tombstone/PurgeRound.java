@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Removes some deleted records, or obsolete version-vector entries, from all owners, after all members have agreed. See
  * the package for the steps. A member that does not agree ends the round; the records are tried again at the next
- * regular look.
+ * regular check.
  */
 final class PurgeRound {
 
@@ -40,18 +40,13 @@ final class PurgeRound {
      *
      * @param purged the number of records and entries that were removed
      * @param blockedBy the members that did not agree to all items
-     * @param epoch the highest round number heard of
+     * @param epoch the highest round number seen
      */
     record Ended(int purged, List<String> blockedBy, long epoch) {}
 
     /**
-     * Creates a round.
-     *
-     * @param home the lane
      * @param batch the candidates, at least one, all of one store and partition
-     * @param epoch the number of the round
      * @param list the preference list of the partition, which contains all members
-     * @param done receives the result
      */
     PurgeRound(PurgeLane home, List<Candidate> batch, long epoch, Peer[] list, Consumer<Ended> done) {
         this.home = home;
@@ -159,7 +154,7 @@ final class PurgeRound {
             if (items.isEmpty()) {
                 end(0, epoch);
             } else {
-                // An owner that misses the commit is told by anti-entropy.
+                // An owner that misses the commit learns of it by anti-entropy.
                 poll(Step.COMMIT, owners(), TRIES, ordered -> end(items.size(), epoch));
             }
         });

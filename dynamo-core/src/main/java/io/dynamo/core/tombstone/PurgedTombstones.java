@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the tombstones purged last in each partition of a lane. An owner that missed the purge still has them and
- * would send them to the others again. This replica recognizes them by their digest, rejects them, and tells the other
+ * would send them to the others again. This replica recognizes them by their digest, rejects them, and asks the other
  * owner to purge them, too. Stores only the last batch of each partition. Confined to the lane.
  */
 final class PurgedTombstones {

@@ -2,15 +2,10 @@ package io.dynamo.core.tombstone;
 
 import io.dynamo.core.ring.StoredKey;
 
-/** Something on a lane that sends or merges records, and so may bring an older version of a key back. */
+/** A component of a lane that sends or merges records, and so may bring an older version of a key back. */
 @FunctionalInterface
 public interface ResurrectionSource {
 
-    /**
-     * Returns whether it may still send or merge a version of a key that it read before some time.
-     *
-     * @param key the key
-     * @param beforeNanos the time
-     */
+    /** Returns whether it may still send or merge a version of a key that it read before the given time. */
     boolean mayHold(StoredKey key, long beforeNanos);
 }

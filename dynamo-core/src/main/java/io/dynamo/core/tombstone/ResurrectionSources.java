@@ -11,9 +11,9 @@ import java.util.List;
  * <li>reads, which merge and repair; forwarded and coordinated writes, including retries;
  * <li>hints and missed writes that were read to be sent; a missed write not read yet is harmless, as the current record
  * will be sent;
- * <li>comparisons with other owners, also those for recovery;
+ * <li>comparisons with other owners, including those for recovery;
  * <li>stored hints;
- * <li>records left on a node that is no owner any more: it may become one again.
+ * <li>records left on a node that is no longer an owner: it may become one again.
  * </ul>
  *
  * <p>Frames in the network cannot be checked. The round waits until they are too old.
@@ -25,8 +25,6 @@ final class ResurrectionSources {
     private final List<ResurrectionSource> working;
 
     /**
-     * Creates the check.
-     *
      * @param tombstones knows the stored hints and records
      * @param working everything on the lane that sends or merges records
      */

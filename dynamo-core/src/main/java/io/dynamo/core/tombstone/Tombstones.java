@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of a lane that can be purged because they are deleted or expired, and removes them after a {@link
- * PurgeRound} has shown that this is safe. Does the same for obsolete version-vector entries.
+ * Finds the records of a lane that can be purged because they are deleted or expired, and removes them after a
+ * {@link PurgeRound} has shown that this is safe. Prunes obsolete version-vector entries in the same way.
  *
  * <p>Confined to the lane.
  */
@@ -45,15 +45,9 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private final PurgedTombstones purgedTombstones;
     private final ObsoleteEntries obsoleteEntries;
     private final long minAgeMillis;
-    // Watched keys for which no hint was stored since they are watched.
+    // Watched keys for which no hint has been stored since the watch began.
     private final Set<StoredKey> withoutHint = new LinkedHashSet<>();
 
-    /**
-     * Creates the tombstones of a lane.
-     *
-     * @param replica the lane's records and hints
-     * @param policy how old a tombstone must be
-     */
     public Tombstones(Replica replica, NodeServices node, PurgePolicy policy) {
         this.replica = replica;
         this.runtime = node.runtime();
@@ -101,10 +95,10 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     /**
      * Returns the tombstone or vector entries that this replica has purged and the other replica still has.
      *
-     * @param key the key
      * @param own this replica's record
      * @param theirs the other replica's record, with or without values
-     * @return what the other replica may purge, too; null if there is nothing, or if that cannot be read at present
+     * @return the item that the other replica may purge too; null if there is nothing, or if that cannot be read right
+     *     now
      */
     public @Nullable Candidate missed(StoredKey key, VersionSet own, VersionSet theirs) {
         if (obsoleteEntries.without(key, theirs) != theirs) {
@@ -121,7 +115,6 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     /**
      * A record that may be purged, or whose obsolete entries may be pruned.
      *
-     * @param key the key
      * @param digest the digest of the record, if it may be purged
      * @param entries the entries that may be pruned; empty if the whole record may be purged
      */
@@ -142,7 +135,6 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * Returns the records of a partition that may be purged or pruned. Corrects entries of the purge queue that are too
      * early.
      *
-     * @param partition the partition
      * @param most the maximum number of queue entries to look at
      * @return the candidates, in the order of the queue
      * @throws StorageException if the storage cannot be read
@@ -180,7 +172,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             // A record that is written all the time is always staged. It suffices that its entries are on disk.
             return replica.stored(key).set().context().covers(candidate.entries())
                     && obsoleteEntries.mayPrune(
-                            record.set(), candidate.entries(), runtime.wallMillis(), replica.present());
+                            record.set(), candidate.entries(), runtime.wallMillis(), replica.incarnation());
         }
         return !replica.isStaged(key)
                 && record.digest(key).equals(candidate.digest())
@@ -200,8 +192,6 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * Stores the number of a purge round with sync, and with it all earlier writes. The answer may be sent only after
      * that: it must stay true after a crash.
      *
-     * @param partition the partition
-     * @param epoch the number of the round
      * @param done receives null or the failure
      */
     public void sync(int partition, long epoch, Consumer<@Nullable StorageException> done) {
@@ -212,11 +202,9 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Does the same, and deletes the hints of some keys for which this node has none. A hint whose commit failed may
-     * still be on disk, and would reappear after a crash.
+     * Stores the number in the same way, and deletes the hints of keys for which this node believes it has none. A hint
+     * whose commit failed may still be on disk, and would reappear after a crash.
      *
-     * @param partition the partition
-     * @param epoch the number of the round
      * @param keys the keys without a hint
      * @param done receives null or the failure
      */
@@ -230,7 +218,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns whether this node has a hint for a key, also one that is being written or deleted.
+     * Returns whether this node has a hint for a key, including one that is being written or deleted.
      *
      * @throws StorageException if the storage cannot be read
      */
@@ -239,7 +227,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns whether the node has become an owner of the key and still has a hint, or is no owner any more and still
+     * Returns whether the node has become an owner of the key and still has a hint, or is no longer an owner and still
      * has a record.
      *
      * @throws StorageException if the storage cannot be read
@@ -253,7 +241,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         withoutHint.add(key);
     }
 
-    /** Returns whether no hint was stored for a key since it is watched; false if it is not watched. */
+    /** Returns whether no hint has been stored for a key since the watch began; false if it is not watched. */
     public boolean hasStayedWithoutHint(StoredKey key) {
         return withoutHint.contains(key);
     }
@@ -272,9 +260,8 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Remembers what was removed last in a partition, in the same batch.
+     * Remembers the last batch removed in a partition, in the same batch.
      *
-     * @param partition the partition
      * @param batch the removed records and entries
      * @param done receives null or the failure
      */
@@ -296,7 +283,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             obsoleteEntries.pruned(partition, pruned);
         }
         if (commitBatch.writes().isEmpty()) {
-            // All of it was gone already.
+            // Everything was already gone.
             done.accept(null);
         } else {
             commitBatch.await(done);
@@ -307,18 +294,19 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * Purges a record if it is unchanged since the owners agreed, or prunes its obsolete entries in any case. A record
      * that still has a value, or was deleted too recently for any vote, always stays.
      *
-     * @return whether anything was removed; false also if the record cannot be read at present
+     * @return whether anything was removed; also false if the record cannot be read right now
      */
     public boolean remove(Candidate one) {
         try {
             StoredRecord record = replica.owns(one.key()) ? replica.look(one.key()) : StoredRecord.NONE;
-            StoredRecord after = one.isPurge() ? purged(record, one) : record.without(one.entries(), replica.present());
+            StoredRecord after =
+                    one.isPurge() ? purged(record, one) : record.without(one.entries(), replica.incarnation());
             if (after == record) {
                 return false;
             }
             CommitBatch batch = replica.stage(one.key(), record, after, Durability.BUFFERED);
             if (one.isPurge()) {
-                batch.tellAfter(() -> tellRemoved(one.key()));
+                batch.emitAfter(() -> emitRemoved(one.key()));
             }
             return true;
         } catch (StorageException e) {
@@ -326,8 +314,8 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         }
     }
 
-    private void tellRemoved(StoredKey key) {
-        events.tell(
+    private void emitRemoved(StoredKey key) {
+        events.emit(
                 TombstoneRemoved.class,
                 (node, at) -> new TombstoneRemoved(node, at, key.store(), RecordEvents.text(key)));
     }

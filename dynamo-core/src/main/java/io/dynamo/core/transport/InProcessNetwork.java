@@ -54,7 +54,6 @@ public final class InProcessNetwork {
      *
      * @param address the address to listen on; with port 0 the network chooses a free port
      * @param runtime the runtime that delivers its frames
-     * @return the transport
      */
     public Transport transport(Address address, NodeRuntime runtime) {
         return new InProcessTransport(this, address, runtime, queueFramesMax);

@@ -107,7 +107,7 @@ final class InProcessTransport implements Transport {
             deliver();
         } finally {
             draining.set(false);
-            // Runs also after a receiver threw: the runtime handles the exception, and the remaining frames are still
+            // Also runs after a receiver threw: the runtime handles the exception, and the remaining frames are still
             // delivered.
             if (!queue.isEmpty()) {
                 schedule();

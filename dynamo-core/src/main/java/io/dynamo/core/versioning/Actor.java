@@ -13,7 +13,7 @@ import io.dynamo.api.WriteId;
  */
 public record Actor(long incarnationHigh, long incarnationLow, long number) implements Comparable<Actor> {
 
-    // Stands where actors of nodes have the id of their data directory (Incarnation).
+    // Takes the place where actors of nodes have the id of their data directory (Incarnation).
     private static final long REPEAT = 0xffff;
     private static final int REPEAT_SHIFT = 16;
     private static final int REPEAT_LOW_SHIFT = 48;
@@ -45,12 +45,7 @@ public record Actor(long incarnationHigh, long incarnationLow, long number) impl
         return byLow != 0 ? byLow : Long.compareUnsigned(number, other.number);
     }
 
-    /**
-     * Returns whether both actors were drawn by the same incarnation.
-     *
-     * @param other another actor
-     * @return true for equal incarnations
-     */
+    /** Returns whether both actors were drawn by the same incarnation. */
     public boolean sameIncarnation(Actor other) {
         return incarnationHigh == other.incarnationHigh && incarnationLow == other.incarnationLow;
     }

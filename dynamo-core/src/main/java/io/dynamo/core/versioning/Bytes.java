@@ -98,12 +98,12 @@ final class Bytes {
 
         /** Returns the array with room for more bytes; null for a counting writer. */
         private byte @Nullable [] room(int more) {
-            byte[] present = bytes;
-            if (present != null && present.length - size < more) {
-                present = Arrays.copyOf(present, Math.max(present.length * 2, size + more));
-                bytes = present;
+            byte[] current = bytes;
+            if (current != null && current.length - size < more) {
+                current = Arrays.copyOf(current, Math.max(current.length * 2, size + more));
+                bytes = current;
             }
-            return present;
+            return current;
         }
     }
 

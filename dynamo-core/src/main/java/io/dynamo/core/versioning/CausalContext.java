@@ -35,8 +35,6 @@ public final class CausalContext {
      * Creates a context from parts in any order.
      *
      * @param vector for each actor the last dot 1..counter up to which all were seen
-     * @param dots single dots
-     * @return the context
      */
     public static CausalContext of(List<Dot> vector, List<Dot> dots) {
         Builder builder = new Builder(vector.size());
@@ -73,12 +71,7 @@ public final class CausalContext {
         return sorted;
     }
 
-    /**
-     * Returns whether a write was seen.
-     *
-     * @param dot the write's dot
-     * @return true if it is in the set
-     */
+    /** Returns whether a write was seen. */
     public boolean contains(Dot dot) {
         int at = indexOf(dot.actor());
         if (at >= 0 && counters[at] >= dot.counter()) {
@@ -100,7 +93,6 @@ public final class CausalContext {
     /**
      * Returns whether everything in another context was seen.
      *
-     * @param other another context
      * @return true if it is a subset of this one
      */
     public boolean covers(CausalContext other) {
@@ -122,7 +114,6 @@ public final class CausalContext {
     /**
      * Returns the union of both sets.
      *
-     * @param other another context
      * @return this or the other one if it already is the union
      */
     public CausalContext join(CausalContext other) {
@@ -148,12 +139,7 @@ public final class CausalContext {
         return builder.build(mergeSorted(detached, other.detached));
     }
 
-    /**
-     * Returns this set with one more dot.
-     *
-     * @param dot the dot
-     * @return the larger set
-     */
+    /** Returns this set with one more dot. */
     public CausalContext with(Dot dot) {
         return contains(dot) ? this : join(of(List.of(), List.of(dot)));
     }
@@ -161,7 +147,6 @@ public final class CausalContext {
     /**
      * Returns the highest counter seen of an actor, whether or not there are gaps below it.
      *
-     * @param actor an actor
      * @return the counter; 0 if none was seen
      */
     public long highest(Actor actor) {
@@ -188,11 +173,7 @@ public final class CausalContext {
         return new ArrayList<>(all);
     }
 
-    /**
-     * Returns the size of this context: vector entries, the paper's (node, counter) pairs, plus detached dots.
-     *
-     * @return the number of entries
-     */
+    /** Returns the size of this context: vector entries, the paper's (node, counter) pairs, plus detached dots. */
     public int entries() {
         return actors.length + detached.length;
     }
@@ -200,8 +181,7 @@ public final class CausalContext {
     /**
      * Returns the dots of some actors.
      *
-     * @param which selects the actors
-     * @return the subset; this if it is all
+     * @return the subset; this if all are selected
      */
     public CausalContext only(Predicate<Actor> which) {
         List<Dot> vector = new ArrayList<>(vector());
@@ -215,7 +195,6 @@ public final class CausalContext {
      * Removes actors with all their dots. An actor stays if this context has seen dots of it that are not in {@code
      * forgotten}: the node that decided to forget may not know these.
      *
-     * @param forgotten the dots to remove
      * @param stays selects actors that must stay
      * @return the smaller context; this if nothing is removed
      */
@@ -247,11 +226,7 @@ public final class CausalContext {
         return List.of(detached);
     }
 
-    /**
-     * Returns whether nothing was seen.
-     *
-     * @return true for the empty set
-     */
+    /** Returns whether nothing was seen. */
     public boolean isEmpty() {
         return actors.length == 0 && detached.length == 0;
     }

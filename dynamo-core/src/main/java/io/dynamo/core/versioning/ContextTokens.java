@@ -28,10 +28,6 @@ public final class ContextTokens {
     private final int maxBytes;
 
     /**
-     * Creates the codec for the tokens of one cluster.
-     *
-     * @param cluster the cluster's name
-     * @param secret the cluster's secret
      * @param maxBytes the longest token that is made or accepted
      */
     public ContextTokens(String cluster, String secret, int maxBytes) {
@@ -42,9 +38,6 @@ public final class ContextTokens {
     /**
      * Returns the context for a caller that has seen some versions of a key.
      *
-     * @param store the store's name
-     * @param key the key
-     * @param seen the versions seen
      * @param highestTimestamp the highest timestamp among them
      * @return the context; it is encoded only when it leaves the process
      */
@@ -56,9 +49,6 @@ public final class ContextTokens {
      * Verifies and decodes a context from a caller.
      *
      * @param context the context; not {@link Context#none()}
-     * @param store the store it is used for
-     * @param key the key it is used for
-     * @return the versions that the caller has seen
      * @throws InvalidContextException if it was not made for this cluster, store and key
      */
     public Seen open(Context context, String store, byte[] key) {
@@ -152,11 +142,7 @@ public final class ContextTokens {
             this.highestTimestamp = highestTimestamp;
         }
 
-        /**
-         * Returns the versions seen.
-         *
-         * @return the set of dots
-         */
+        /** Returns the versions seen. */
         public CausalContext causal() {
             return causal;
         }

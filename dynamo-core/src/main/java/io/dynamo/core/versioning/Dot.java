@@ -13,12 +13,7 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
     /** Below the largest long, so that adding one never overflows. */
     static final long COUNTER_MAX = Long.MAX_VALUE - 1;
 
-    /**
-     * Checks the range.
-     *
-     * @param actor see the record
-     * @param counter see the record
-     */
+    /** Checks the range. */
     public Dot {
         if (counter < 1 || counter > COUNTER_MAX) {
             throw new IllegalArgumentException("counter = " + counter + "; 1 to " + COUNTER_MAX + " are allowed");
@@ -29,7 +24,6 @@ public record Dot(Actor actor, long counter) implements Comparable<Dot> {
      * Returns the dot of every repeat of a write. Coordinators that do not know of each other mint the same version with
      * it, and it proves that a version of the first attempt is a copy (ADR 0003).
      *
-     * @param id the write
      * @return derived from the write id alone
      */
     public static Dot ofRepeat(WriteId id) {

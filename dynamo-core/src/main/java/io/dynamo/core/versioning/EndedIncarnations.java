@@ -18,7 +18,7 @@ public final class EndedIncarnations {
     /** An incarnation of a directory, and the start of the next one known. */
     private record Successor(long startedMillis, long nextMillis) {}
 
-    /** Returns for each actor whose incarnation has ended the time by which it had. */
+    /** Maps each actor of an ended incarnation to the time by which that had ended. */
     public static SortedMap<Actor, Long> ends(CausalContext context) {
         SortedMap<Actor, Long> ends = new TreeMap<>();
         SortedMap<Integer, Successor> earliest = new TreeMap<>();
@@ -41,7 +41,6 @@ public final class EndedIncarnations {
     /**
      * Returns the part of a context that was minted by incarnations known to have ended before an instant.
      *
-     * @param context the versions seen
      * @param millis the instant, in milliseconds since 1970
      * @return the dots of these incarnations; may be empty
      */

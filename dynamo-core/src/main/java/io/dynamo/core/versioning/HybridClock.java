@@ -1,7 +1,7 @@
 package io.dynamo.core.versioning;
 
 /**
- * Makes the timestamps that decide between concurrent writes where the last write wins (traps T22).
+ * Creates the timestamps that decide between concurrent writes where the last write wins (traps T22).
  *
  * <p>Layout: milliseconds since 1970 in the upper 48 bits. The lower 16 bits are the microseconds within the millisecond,
  * times 65, and a logical part: a version that must follow another one of the same instant gets the next number.
@@ -38,7 +38,6 @@ public final class HybridClock {
     /**
      * Returns the instant of a timestamp.
      *
-     * @param timestamp a timestamp
      * @return milliseconds since 1970
      */
     public static long millis(long timestamp) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>128 bits: 48 of the start time in milliseconds, so that incarnations sort by age; 32 of the directory's id, so
  * that a later incarnation of a directory shows that earlier ones have ended ({@link KnownIncarnations}); 48 random
- * ones, which tell copies of a directory apart that start in the same millisecond.
+ * ones, which distinguish copies of a directory that start in the same millisecond.
  *
  * <p>Thread: any.
  */
@@ -37,7 +37,6 @@ public final class Incarnation {
      *     directory
      * @param directory the directory's id
      * @param chance random bits, of which 48 are used
-     * @return the incarnation
      */
     public static Incarnation of(long startedMillis, byte[] directory, long chance) {
         long started = Math.min(MILLIS_MAX, Math.max(0, startedMillis));
@@ -60,21 +59,12 @@ public final class Incarnation {
         return actor.incarnationHigh() >>> MILLIS_SHIFT;
     }
 
-    /**
-     * Draws a new actor.
-     *
-     * @return an actor that was never used before
-     */
+    /** Draws a new actor. */
     public Actor draw() {
         return new Actor(high, low, drawn.incrementAndGet());
     }
 
-    /**
-     * Returns whether this incarnation drew an actor.
-     *
-     * @param actor an actor
-     * @return true for its own
-     */
+    /** Returns whether this incarnation drew an actor. */
     public boolean drew(Actor actor) {
         return actor.incarnationHigh() == high && actor.incarnationLow() == low;
     }
@@ -88,11 +78,7 @@ public final class Incarnation {
         return high >>> MILLIS_SHIFT;
     }
 
-    /**
-     * Returns the upper half.
-     *
-     * @return 64 bits
-     */
+    /** Returns the upper half. */
     public long high() {
         return high;
     }

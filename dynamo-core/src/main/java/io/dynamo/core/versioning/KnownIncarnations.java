@@ -4,11 +4,11 @@ import java.util.HexFormat;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Tracks the latest known incarnation of each data directory, to tell which earlier ones have ended. Incarnations of a
- * directory follow one another and their start times only grow. So all that started before the latest have ended, and
- * their actors never mint again.
+ * Tracks the latest known incarnation of each data directory, to determine which earlier ones have ended. Incarnations
+ * of a directory follow one another and their start times only grow. So all that started before the latest have ended,
+ * and their actors never mint again.
  *
- * <p>This does not hold if a directory and a copy of it known at the same time. The uniqueness of dots does not depend on
+ * <p>This does not hold if a directory and a copy of it run at the same time. The uniqueness of dots does not depend on
  * it.
  *
  * <p>Thread: any.
@@ -20,13 +20,11 @@ public final class KnownIncarnations {
 
     private record Latest(int tag, long startedMillis) {}
 
-    /** Creates a tracker that knows no incarnation. */
     public KnownIncarnations() {}
 
     /**
      * Records a running incarnation. Late news of an earlier one changes nothing.
      *
-     * @param directory the id of its directory
      * @param startedMillis its start by its own clock; 0 if unknown, which is ignored
      */
     public void heard(byte[] directory, long startedMillis) {
@@ -39,7 +37,6 @@ public final class KnownIncarnations {
     /**
      * Returns whether the incarnation that drew an actor is known to have ended.
      *
-     * @param actor an actor
      * @return true only if a later incarnation of the same directory was recorded; false if nothing is known of the
      *     directory
      */

@@ -2,15 +2,15 @@ package io.dynamo.core.versioning;
 
 import java.util.List;
 
-/** Knows which versions belong to one write that was repeated at another coordinator. */
+/** Identifies the versions that belong to one write that was repeated at another coordinator. */
 final class Repeats {
 
     private Repeats() {}
 
     /**
      * Replaces all versions of a write once one of them is replaced. There are two if a write was repeated at another
-     * coordinator: one of the first attempt, and one with the dot that all repeats share, by which a late copy of the first
-     * is known for ever (ADR 0003).
+     * coordinator: one of the first attempt, and one with the dot that all repeats share, by which a late copy of the
+     * first is known forever (ADR 0003).
      */
     static void replaceTogether(CausalContext seen, List<Version> before, List<Version> kept) {
         if (!seen.hasRepeats()) {

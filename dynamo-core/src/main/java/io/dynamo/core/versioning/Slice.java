@@ -9,7 +9,6 @@ import java.util.Arrays;
  *
  * @param array the array; not to be changed
  * @param from the index of the first byte
- * @param length the number of bytes
  */
 // The array is shared on purpose: values are copied at the edges of the library, never inside.
 @SuppressWarnings("ArrayRecordComponent")
@@ -19,7 +18,6 @@ public record Slice(byte[] array, int from, int length) {
      * Returns a slice of a whole array.
      *
      * @param array the array; not to be changed
-     * @return the slice
      */
     public static Slice of(byte[] array) {
         return new Slice(array, 0, array.length);

@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 /**
  * Truncates version vectors that have too many entries, oldest entries first (Dynamo §4.4, traps T8).
  *
- * <p>An overwritten version whose entry is gone looks new when a replica that missed the overwriting returns it. So
- * this is done only where a store asks for it, only when a write is minted, and never in {@link VersionSet#merge}.
+ * <p>An overwritten version whose entry is gone looks new when a replica that missed the overwrite returns it. So this
+ * is done only where a store asks for it, only when a write is minted, and never in {@link VersionSet#merge}.
  */
 public final class Truncation {
 
@@ -19,16 +19,12 @@ public final class Truncation {
     /**
      * Returns the entries that a record drops when it is written.
      *
-     * <p>Two kinds of entries stay for one more write, because replicas that miss this write may still return what it
-     * concerns. These are the entries of versions that it has just replaced, and entries that were new to the record,
-     * which a reader found on another replica. The second kind is dropped after all if the record would be twice as
-     * long as allowed: a writer that never reads brings the same entries each time.
+     * <p>Two kinds of entries stay for one more write, because replicas that miss this write may still return the
+     * versions that they cover. These are the entries of versions that it has just replaced, and entries that were new
+     * to the record, which a reader found on another replica. The second kind is dropped after all if the record would
+     * be twice as long as allowed: a writer that never reads brings the same entries each time.
      *
-     * @param before the record before the write
-     * @param seen the context of the write
-     * @param after the record after the write
-     * @param entriesMax the number of entries it may keep
-     * @param hasEnded tells whether an actor can never mint again
+     * @param hasEnded true for an actor that can never mint again
      * @return the entries for {@link VersionSet#without}; empty if there are few enough, or none can be dropped
      */
     public static CausalContext afterWrite(

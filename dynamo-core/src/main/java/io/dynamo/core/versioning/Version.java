@@ -6,10 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One immutable version of a key (Dynamo §4.4).
  *
- * @param dot the version's id
  * @param timestamp the hybrid-clock timestamp; used only by last-write-wins
  * @param expiresAtMillis the wall-clock time from which readers treat it as deleted; 0 for never
- * @param writeId the id of the write that created it
  * @param content the value's bytes; null for a tombstone
  */
 public record Version(
@@ -22,10 +20,6 @@ public record Version(
     /**
      * Creates a version from a whole array.
      *
-     * @param dot see the record
-     * @param timestamp see the record
-     * @param expiresAtMillis see the record
-     * @param writeId see the record
      * @param value the value's bytes, not to be changed; null for a tombstone
      */
     public Version(Dot dot, long timestamp, long expiresAtMillis, WriteId writeId, byte @Nullable [] value) {
@@ -64,11 +58,7 @@ public record Version(
         return dot.actor().isRepeat();
     }
 
-    /**
-     * Returns whether this version is a tombstone.
-     *
-     * @return true if it has no value
-     */
+    /** Returns whether this version is a tombstone. */
     public boolean isTombstone() {
         return content == null;
     }
@@ -76,19 +66,13 @@ public record Version(
     /**
      * Returns whether this version has expired; readers treat it as a tombstone then.
      *
-     * @param wallMillis the present time
      * @return false if it does not expire
      */
     public boolean isExpiredAt(long wallMillis) {
         return expiresAtMillis != 0 && expiresAtMillis <= wallMillis;
     }
 
-    /**
-     * Compares by last-write-wins: timestamp, then actor, then counter.
-     *
-     * @param other another version
-     * @return true if this one wins
-     */
+    /** Compares by last-write-wins: timestamp, then actor, then counter. */
     public boolean winsOver(Version other) {
         int byTime = Long.compare(timestamp, other.timestamp);
         return byTime != 0 ? byTime > 0 : dot.compareTo(other.dot) > 0;

@@ -36,7 +36,6 @@ public final class VersionSet {
      *
      * @param context the writes seen; each version's dot is added
      * @param versions the live versions, with distinct dots
-     * @return the set
      */
     public static VersionSet of(CausalContext context, List<Version> versions) {
         List<Dot> more = new ArrayList<>(0);
@@ -67,7 +66,6 @@ public final class VersionSet {
      * Merges two replicas' records (syntactic reconciliation). A version stays if both have it, or if one has it and
      * the other has not seen it.
      *
-     * @param other another replica's record of the same key
      * @return the merged record; this or the other one if it already is the result
      */
     public VersionSet merge(VersionSet other) {
@@ -127,7 +125,6 @@ public final class VersionSet {
     /**
      * Removes the versions that a new last write replaces although its writer had not seen them.
      *
-     * @param newest the new version
      * @param named when the write began; a version with a later timestamp stays, as the write may come late
      * @param trusted the highest timestamp that can be right; a version with a later one is replaced, too
      * @return the new version, those that win over it, and those that may be newer
@@ -139,7 +136,7 @@ public final class VersionSet {
         List<Version> kept = new ArrayList<>(1);
         for (Version version : versions) {
             Version latest = latestAttempt(version);
-            // What is stored here was written before, so equal timestamps do not save it.
+            // The stored versions were written earlier, so an equal timestamp does not save them.
             boolean mayBeNewer = latest.timestamp() > Math.min(named, newest.timestamp());
             if (version == newest || mayBeNewer && latest.timestamp() <= trusted) {
                 kept.add(version);
@@ -164,9 +161,7 @@ public final class VersionSet {
     /**
      * Adds a version and removes exactly the versions that its writer had seen.
      *
-     * @param seen the writer's context
      * @param version the new version, with a new dot
-     * @return the set after the write
      */
     public VersionSet write(CausalContext seen, Version version) {
         if (context.contains(version.dot()) || seen.contains(version.dot())) {
@@ -186,7 +181,6 @@ public final class VersionSet {
      * Removes entries from the context (see {@link Truncation}). An actor is removed completely or not at all; actors
      * with a live version stay.
      *
-     * @param forgotten the entries to remove
      * @param stays selects actors that must stay
      * @return the smaller set; this if nothing is removed
      */
@@ -198,12 +192,7 @@ public final class VersionSet {
         return rest == context ? this : new VersionSet(rest, versions);
     }
 
-    /**
-     * Returns whether an actor minted one of the live versions.
-     *
-     * @param actor an actor
-     * @return true if it has a live dot
-     */
+    /** Returns whether an actor minted one of the live versions. */
     public boolean hasLiveOf(Actor actor) {
         for (Version version : versions) {
             if (version.dot().actor().equals(actor)) {
@@ -216,7 +205,6 @@ public final class VersionSet {
     /**
      * Returns whether a version was seen and is no longer live.
      *
-     * @param dot its dot
      * @return false for a live or unknown version
      */
     public boolean isReplaced(Dot dot) {
@@ -243,12 +231,7 @@ public final class VersionSet {
         return isAny ? new VersionSet(context, rest.toArray(Version[]::new)) : this;
     }
 
-    /**
-     * Returns how many siblings a write with this context would leave beside the new version.
-     *
-     * @param seen the writer's context
-     * @return the number of live versions it has not seen
-     */
+    /** Returns how many siblings a write with this context would leave beside the new version. */
     public int unseenBy(CausalContext seen) {
         int unseen = 0;
         for (Version version : versions) {
@@ -257,12 +240,7 @@ public final class VersionSet {
         return unseen;
     }
 
-    /**
-     * Returns how many bytes of values a write with this context would replace.
-     *
-     * @param seen the writer's context
-     * @return the bytes of the live versions it has seen
-     */
+    /** Returns how many bytes of values a write with this context would replace. */
     public long valueBytesSeenBy(CausalContext seen) {
         long bytes = 0;
         for (Version version : versions) {
@@ -271,11 +249,7 @@ public final class VersionSet {
         return bytes;
     }
 
-    /**
-     * Returns the causal context.
-     *
-     * @return all writes seen
-     */
+    /** Returns the causal context. */
     public CausalContext context() {
         return context;
     }
@@ -292,8 +266,6 @@ public final class VersionSet {
     /**
      * Returns the live versions without duplicates: of the versions minted for one write, the repeat counts, with its
      * timestamp and expiry.
-     *
-     * @return the versions, including tombstones
      */
     public List<Version> distinctWrites() {
         if (versions.length <= 1) {
@@ -329,7 +301,6 @@ public final class VersionSet {
      * timestamp. For readers only. Replicas merge, store and send the set itself, so that they stay equal whatever
      * their clocks say (traps T11).
      *
-     * @param wallMillis the instant
      * @return the set; this if nothing has expired
      */
     public VersionSet asOf(long wallMillis) {
@@ -357,11 +328,7 @@ public final class VersionSet {
         return versions.length == 0 && context.isEmpty();
     }
 
-    /**
-     * Returns whether a reader finds a value.
-     *
-     * @return true if a live version is not a tombstone
-     */
+    /** Returns whether a reader finds a value. */
     public boolean hasValue() {
         for (Version version : versions) {
             if (!version.isTombstone()) {
@@ -397,7 +364,6 @@ public final class VersionSet {
     /**
      * Returns the highest timestamp among the versions that a write with this context leaves.
      *
-     * @param seen the writer's context
      * @return 0 if it leaves none
      */
     public long highestTimestampUnseenBy(CausalContext seen) {
@@ -450,11 +416,7 @@ public final class VersionSet {
         }
     }
 
-    /**
-     * Returns the length of the encoding without creating it.
-     *
-     * @return the number of bytes
-     */
+    /** Returns the length of the encoding without creating it. */
     public int encodedBytes() {
         Slice bytes = encoded;
         return bytes == null ? VersionSetCodec.size(this) : bytes.length();

@@ -60,9 +60,6 @@ public final class VersionSetCodec {
     /**
      * Encodes the causality of a set: its context and the dots of its live versions. Sets of the same key are equal if
      * and only if these bytes are, because a dot identifies one value.
-     *
-     * @param set the set
-     * @return the canonical bytes
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
@@ -79,7 +76,6 @@ public final class VersionSetCodec {
      * Decodes a set.
      *
      * @param bytes the result of {@link VersionSet#encoded()}; kept, not copied
-     * @return the set
      * @throws IllegalArgumentException if the bytes are malformed or not canonical
      */
     public static VersionSet decode(byte[] bytes) {
@@ -90,7 +86,6 @@ public final class VersionSetCodec {
      * Decodes a set from a part of an array.
      *
      * @param bytes the result of {@link VersionSet#encoded()}; the array is kept, not copied
-     * @return the set
      * @throws IllegalArgumentException if the bytes are malformed or not canonical
      */
     public static VersionSet decode(Slice bytes) {
@@ -111,12 +106,7 @@ public final class VersionSetCodec {
         return VersionSet.ofEncoded(context, versions, bytes);
     }
 
-    /**
-     * Encodes a context.
-     *
-     * @param context the context
-     * @return the canonical bytes
-     */
+    /** Encodes a context. */
     public static byte[] encode(CausalContext context) {
         Bytes.Writer out = new Bytes.Writer(32);
         writeContext(out, context);
@@ -127,7 +117,6 @@ public final class VersionSetCodec {
      * Decodes a context.
      *
      * @param bytes the result of {@link #encode(CausalContext)}
-     * @return the context
      * @throws IllegalArgumentException if the bytes are malformed or not canonical
      */
     public static CausalContext decodeContext(byte[] bytes) {

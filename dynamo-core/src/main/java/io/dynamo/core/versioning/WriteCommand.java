@@ -42,8 +42,9 @@ public record WriteCommand(
     }
 
     /**
-     * Returns the version of a repeat. It depends on the write alone, so it is the same at each coordinator: the timestamp is
-     * the last one of the millisecond in which the write was named, or just above what the writer has seen.
+     * Returns the version of a repeat. It depends on the write alone, so it is the same at each coordinator: the
+     * timestamp is the last one of the millisecond in which the write got its id, or just above what the writer has
+     * seen.
      *
      * @param skewMicrosMax how far that may be ahead
      */
@@ -55,7 +56,7 @@ public record WriteCommand(
         return version(dot, HybridClock.next(namedMicros(), floor), id.epochMillis());
     }
 
-    /** Returns the timestamp of the moment in which the write was named, or of ten seconds ago if that is later. */
+    /** Returns the timestamp of the moment at which the write got its id, or of ten seconds ago if that is later. */
     public long named(long wallMicros) {
         return HybridClock.at(Math.max(namedMicros(), wallMicros - LATE_MICROS_MAX));
     }

@@ -13,18 +13,15 @@ public final class MembershipProtocol {
     /**
      * Introduces a node to a peer, and repeats as its heartbeat.
      *
-     * @param cluster the name of the cluster
-     * @param protocol the protocol version of the sender
      * @param directory the identity of the sender's data directory
      * @param session the sender's incarnation
      * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
-     * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be told
-     *     apart
+     * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be
+     *     recognized
      * @param state the state of the sender's data directory
      * @param background the load of the sender, which limits background work on all nodes
      * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
      *     writes of a returned member to hand off, or no link to the receiver yet
-     * @param clusterState the number of the sender's cluster state
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param address the address at which others reach the sender; null while only the configuration knows the members
      */
@@ -66,12 +63,7 @@ public final class MembershipProtocol {
                 boolean isLinked,
                 List<PurgeProgress> progress) {
 
-            /**
-             * Creates the state of a directory of which only the start time is known.
-             *
-             * @param millis the start time of the incarnation
-             * @return the state
-             */
+            /** Creates the state of a directory of which only the start time is known. */
             public static DirectoryState started(long millis) {
                 return new DirectoryState(millis, StartupCheckpoint.NOTHING, 0, false, false, List.of());
             }
@@ -90,20 +82,13 @@ public final class MembershipProtocol {
             public static final Background NONE = new Background(1, false);
         }
 
-        /**
-         * A setting that must be equal on all nodes.
-         *
-         * @param name the name of the setting
-         * @param value the value
-         */
+        /** A setting that must be equal on all nodes. */
         public record Setting(String name, String value) {}
     }
 
     /**
      * Answers a handshake with a verdict and the responder's own handshake.
      *
-     * @param verdict whether the requester may send requests
-     * @param handshake the responder's own handshake
      * @param answered the session in the handshake that this answers; other incarnations ignore it
      * @param number the number of the heartbeat that this answers
      */
@@ -128,22 +113,12 @@ public final class MembershipProtocol {
             /** The node may send requests, but must recover its data before it answers reads. */
             public static final Verdict DATA_LOST = new Verdict(true, false, true, false, "");
 
-            /**
-             * Refuses a node for now; it may try again.
-             *
-             * @param reason the reason
-             * @return the verdict
-             */
+            /** Refuses a node for now; it may try again. */
             public static Verdict refused(String reason) {
                 return new Verdict(false, false, false, false, reason);
             }
 
-            /**
-             * Refuses a node while another process with the same id may still run on the known data directory.
-             *
-             * @param reason the reason
-             * @return the verdict
-             */
+            /** Refuses a node while another process with the same id may still run on the known data directory. */
             public static Verdict taken(String reason) {
                 return new Verdict(false, false, true, false, reason);
             }
@@ -153,7 +128,6 @@ public final class MembershipProtocol {
              * accept the node.
              *
              * @param reason the difference
-             * @return the verdict
              */
             public static Verdict differentAndDataLost(String reason) {
                 return new Verdict(false, false, true, false, reason);
@@ -163,37 +137,23 @@ public final class MembershipProtocol {
              * Refuses a node on an old copy of its data directory, until its handshake shows that it knows this.
              *
              * @param reason the newer state that is known
-             * @return the verdict
              */
             public static Verdict rolledBack(String reason) {
                 return new Verdict(false, false, false, true, reason);
             }
 
-            /**
-             * Refuses a node for good: it must not serve.
-             *
-             * @param reason the reason
-             * @return the verdict
-             */
+            /** Refuses a node for good: it must not serve. */
             public static Verdict fatal(String reason) {
                 return new Verdict(false, true, false, false, reason);
             }
         }
 
-        /**
-         * Tells whether the node may send requests.
-         *
-         * @return see {@link Verdict}
-         */
+        /** Returns whether the node may send requests. */
         public boolean accepted() {
             return verdict.accepted();
         }
 
-        /**
-         * Tells whether the node must not serve at all.
-         *
-         * @return see {@link Verdict}
-         */
+        /** Returns whether the node must not serve at all. */
         public boolean fatal() {
             return verdict.fatal();
         }
@@ -210,8 +170,8 @@ public final class MembershipProtocol {
     public record ProbeResponse() implements Message.Response {}
 
     /**
-     * Begins a round of gossip (Dynamo §4.8.1). A receiver that knows something else answers with its {@link
-     * DirectoryTableMessage} or {@link ClusterStateMessage}.
+     * Begins a round of gossip (Dynamo §4.8.1). A receiver whose digests differ answers with its
+     * {@link DirectoryTableMessage} or {@link ClusterStateMessage}.
      *
      * @param table the digest of what the sender knows about the data directories of all members
      * @param clusterState the digest of the latest cluster state that the sender knows
@@ -219,7 +179,7 @@ public final class MembershipProtocol {
     public record GossipMessage(long table, long clusterState) implements Message.Notice {}
 
     /**
-     * Tells what the sender knows about the data directories of all members.
+     * Carries what the sender knows about the data directories of all members.
      *
      * @param table the encoded table; its codec is in {@code membership}, which stores the same bytes on disk
      * @param isAnswer whether this answers another such message; answers are not answered
@@ -228,10 +188,9 @@ public final class MembershipProtocol {
     public record DirectoryTableMessage(byte[] table, boolean isAnswer) implements Message.Notice {}
 
     /**
-     * Tells the latest cluster state that the sender knows (Dynamo §4.8.1). A member that knows a later one answers with that. It
-     * also answers a {@link JoinRequest}.
+     * Carries the latest cluster state that the sender knows (Dynamo §4.8.1). A member that knows a later one answers
+     * with its own. It also answers a {@link JoinRequest}.
      *
-     * @param cluster the name of the cluster
      * @param state the encoded state; empty if the receiver cannot join
      * @param refusal why the receiver cannot join; empty if it is a member
      * @param proof shows that the sender of a state knows the secret of the cluster
@@ -243,10 +202,8 @@ public final class MembershipProtocol {
     /**
      * Asks a member whether the sender may join the cluster. The answer is a {@link ClusterStateMessage}.
      *
-     * @param cluster the name of the cluster
      * @param address the address at which others reach the sender
      * @param weight its share of the partitions, relative to the others
-     * @param zone its zone
      * @param settings its settings that must be equal on all nodes
      * @param directory identifies its data directory: one that was removed does not return
      * @param proof shows that the sender knows the secret of the cluster
@@ -265,7 +222,6 @@ public final class MembershipProtocol {
     /**
      * Asks a voter for the successor of a cluster state.
      *
-     * @param number the number of the successor
      * @param round the round; higher ones win
      * @param state the encoded successor; empty in the first phase, which only asks for a promise
      */
@@ -281,8 +237,6 @@ public final class MembershipProtocol {
     /**
      * Answers a {@link Ballot}.
      *
-     * @param number the number of the successor
-     * @param round the round of the ballot
      * @param hasState whether this answers the second phase
      * @param promised the highest round that the voter has promised; more than {@code round} if it refuses
      * @param acceptedRound the round of the successor that the voter has accepted; 0 if none

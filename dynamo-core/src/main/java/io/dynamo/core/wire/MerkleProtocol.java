@@ -14,20 +14,14 @@ public final class MerkleProtocol {
     /**
      * Compares the Merkle roots of a partition with another replica (Dynamo §4.7).
      *
-     * @param partition the partition
      * @param format the version of the digest function
      * @param roots the sender's roots of the stores that both replicas own
-     * @param rebuild whether the responder must build its trees anew first, as they may be wrong
+     * @param rebuild whether the responder must rebuild its trees first, as they may be wrong
      */
     public record CompareTreesRequest(int partition, int format, List<Root> roots, boolean rebuild)
             implements Message.PartitionRequest {
 
-        /**
-         * The Merkle root of a store.
-         *
-         * @param store the name of the store
-         * @param digest the digest of all its records
-         */
+        /** The Merkle root of a store. */
         public record Root(String store, Digest digest) {}
 
         public CompareTreesRequest {
@@ -38,7 +32,6 @@ public final class MerkleProtocol {
     /**
      * Lists the stores in which two replicas differ.
      *
-     * @param state whether the trees could be compared
      * @param differing the responder's roots that differ; empty if the replicas are equal
      * @param recovering whether the responder has lost data and is still copying it back
      * @param summary the count and the Merkle root of the responder; empty unless the trees were compared
@@ -47,7 +40,7 @@ public final class MerkleProtocol {
             State state, List<TreeNode> differing, boolean recovering, PartitionSummary summary)
             implements Message.Response {
 
-        /** Tells whether the trees could be compared. Their order is part of the protocol: append, never reorder. */
+        /** Says whether the trees could be compared. Their order is part of the protocol: append, never reorder. */
         public enum State {
             /** The trees were compared. */
             READY,
@@ -62,13 +55,7 @@ public final class MerkleProtocol {
         }
     }
 
-    /**
-     * Reads the child digests of some nodes of another replica's Merkle tree (Dynamo §4.7).
-     *
-     * @param store the store
-     * @param partition the partition
-     * @param treeNodeIds the nodes of the tree
-     */
+    /** Reads the child digests of some nodes of another replica's Merkle tree (Dynamo §4.7). */
     public record SubtreesRequest(String store, int partition, List<TreeNodeId> treeNodeIds)
             implements Message.StoreRequest {
 
@@ -98,8 +85,6 @@ public final class MerkleProtocol {
     /**
      * A node of a Merkle tree with the digests of its children.
      *
-     * @param store the store of the tree
-     * @param treeNodeId the position in the tree
      * @param children the digests of the children; empty for a leaf
      */
     public record TreeNode(String store, TreeNodeId treeNodeId, List<Digest> children) {
@@ -116,9 +101,6 @@ public final class MerkleProtocol {
     /**
      * Reads the keys and record digests below a node of another replica's Merkle tree (Dynamo §4.7).
      *
-     * @param store the store
-     * @param partition the partition
-     * @param treeNodeId the node of the tree
      * @param after the last record of the previous page, as its position in the tree and its key; empty for the first page
      * @param limit the maximum number of records in a page
      */
@@ -152,7 +134,6 @@ public final class MerkleProtocol {
          * A key and the digest of its record.
          *
          * @param key the application's key
-         * @param digest the digest of the record
          */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
         public record Entry(byte[] key, Digest digest) {}
@@ -169,7 +150,6 @@ public final class MerkleProtocol {
      * Compares one record with another replica during anti-entropy (Dynamo §4.7). Sends versions without values, so that
      * only missing values are transferred.
      *
-     * @param store the store
      * @param key the application's key
      * @param known the sender's versions without values; empty if it does not know the key
      */
@@ -177,7 +157,7 @@ public final class MerkleProtocol {
     public record CompareRecordRequest(String store, byte[] key, VersionSet known) implements Message.KeyRequest {}
 
     /**
-     * Returns the versions that the requesting replica lacks, and tells whether the responder lacks some itself.
+     * Returns the versions that the requesting replica lacks, and says whether the responder lacks some itself.
      *
      * @param set the responder's versions; empty if the requester already has them
      * @param wanted whether the responder lacks versions of the requester
@@ -193,10 +173,9 @@ public final class MerkleProtocol {
         }
 
         /**
-         * Tells the requester what it may remove, too.
+         * Creates the response that lets the requester purge or prune too.
          *
          * @param forgotten the pruned version-vector entries; empty if the whole record was purged
-         * @return the response
          */
         public static CompareRecordResponse removed(CausalContext forgotten) {
             return new CompareRecordResponse(VersionSet.EMPTY, false, forgotten.isEmpty(), forgotten);

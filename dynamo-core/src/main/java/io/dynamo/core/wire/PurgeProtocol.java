@@ -8,15 +8,7 @@ import java.util.List;
 public final class PurgeProtocol {
     private PurgeProtocol() {}
 
-    /**
-     * One step of purging tombstones, or version-vector entries of ended incarnations (traps T12).
-     *
-     * @param step the step
-     * @param partition the partition of the records
-     * @param epoch the number of the purge round
-     * @param store the store
-     * @param items the records
-     */
+    /** One step of purging tombstones, or version-vector entries of ended incarnations (traps T12). */
     public record PurgeRequest(Step step, int partition, long epoch, String store, List<Item> items)
             implements Message.StoreRequest {
 
@@ -31,7 +23,7 @@ public final class PurgeProtocol {
             QUIESCE,
             /** Asks all members: was no hint stored since the previous step? */
             CONFIRM,
-            /** Tells the owners: purge the record, unless it has changed since you agreed. */
+            /** Orders the owners: purge the record, unless it has changed since you agreed. */
             COMMIT
         }
 

@@ -17,7 +17,6 @@ public final class ReplicaProtocol {
     /**
      * Reads the versions of a key from one replica (Dynamo §4.5).
      *
-     * @param store the store
      * @param key the application's key
      * @param repeated the write that the coordinator mints unless it was minted before; empty for a plain read
      */
@@ -48,9 +47,7 @@ public final class ReplicaProtocol {
     /**
      * Stores versions of a key on one replica, which merges them with its own (Dynamo §4.5).
      *
-     * @param store the store
      * @param key the application's key
-     * @param set the versions
      * @param sync whether to sync the write to disk even if the store does not
      * @param forgotten version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
      *     in repairs
@@ -84,10 +81,7 @@ public final class ReplicaProtocol {
     /**
      * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).
      *
-     * @param store the store
      * @param key the application's key
-     * @param write the write
-     * @param quorum the acknowledgements that the write needs
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Quorum quorum)
@@ -113,14 +107,8 @@ public final class ReplicaProtocol {
     /**
      * The result of a forwarded write.
      *
-     * @param failure the kind of failure, or none
      * @param reason the failure in words
      * @param outcome whether a failed write may still have been applied
-     * @param required the acknowledgements that were required
-     * @param acknowledged the acknowledgements that arrived
-     * @param answers the response of each replica
-     * @param dot the dot of the new version
-     * @param timestamp the timestamp of the new version
      */
     public record CoordinatePutResponse(
             Failure failure,
@@ -157,8 +145,6 @@ public final class ReplicaProtocol {
     /**
      * Reads a page of the keys that a replica stores in a partition.
      *
-     * @param store the store
-     * @param partition the partition
      * @param after the last key of the previous page; empty for the first page
      * @param limit the maximum number of keys in a page
      */
@@ -203,7 +189,6 @@ public final class ReplicaProtocol {
     /**
      * Refuses a request. The sender must not treat this as a missing value.
      *
-     * @param reason the kind of reason
      * @param detail the reason in words
      */
     public record Rejection(Reason reason, String detail) implements Message.Response {

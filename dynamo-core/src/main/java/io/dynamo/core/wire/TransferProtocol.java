@@ -7,15 +7,11 @@ import java.util.List;
 public final class TransferProtocol {
     private TransferProtocol() {}
 
-    /**
-     * Asks an owner how much it stores of a partition, for the plan of a change.
-     *
-     * @param partition the partition
-     */
+    /** Asks an owner how much it stores of a partition, for the plan of a change. */
     public record SizeRequest(int partition) implements Message.PartitionRequest {}
 
     /**
-     * Tells how much an owner stores of a partition.
+     * Reports how much an owner stores of a partition.
      *
      * @param stores the stores that have records in it
      */
@@ -24,9 +20,8 @@ public final class TransferProtocol {
         /**
          * The size of one store in the partition.
          *
-         * @param store its name
          * @param keys the number of its records, tombstones included
-         * @param bytes the size of these and their keys, without compression
+         * @param bytes the size of these records and their keys, without compression
          */
         public record StoreSize(String store, long keys, long bytes) {}
 
@@ -38,9 +33,7 @@ public final class TransferProtocol {
     /**
      * Reads the next records of a store in a partition, for a new owner (Dynamo §4.9, §6.2).
      *
-     * @param store the store
-     * @param partition the partition
-     * @param from the range begins with this key of the application; empty for the first range
+     * @param from the application key with which the range begins; empty for the first range
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record RangeRequest(String store, int partition, byte[] from) implements Message.StoreRequest {}
@@ -58,7 +51,6 @@ public final class TransferProtocol {
          * A key and its record.
          *
          * @param key the application's key
-         * @param set its versions, with their values
          */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
         public record Entry(byte[] key, VersionSet set) {}

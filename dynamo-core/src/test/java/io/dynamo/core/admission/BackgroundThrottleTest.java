@@ -195,13 +195,13 @@ class BackgroundThrottleTest {
     @Test
     void baseline_ignoresABurst() {
         runtime.advance(10 * SECOND);
-        throttle.told();
+        throttle.advertised();
         for (int step = 0; step < 7; step++) {
             for (int i = 0; i < 5_000; i++) {
                 stats.written(step < 5 ? 2 * MILLI : 40 * MILLI);
             }
             runtime.advance(10 * SECOND);
-            throttle.told();
+            throttle.advertised();
         }
         throttle.share();
         assertThat(throttle.figures().baselineNanos()).isBetween(2 * MILLI, 3 * MILLI);
@@ -272,33 +272,33 @@ class BackgroundThrottleTest {
     void reportedShare_dependsOnLocalRequestsOnly() {
         wholeShare();
         other.background = new Handshake.Background(1.0 / 128, false);
-        assertThat(throttle.told()).isEqualTo(new Handshake.Background(1, true));
+        assertThat(throttle.advertised()).isEqualTo(new Handshake.Background(1, true));
         runtime.advance(SECOND);
-        assertThat(throttle.told()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN, false));
+        assertThat(throttle.advertised()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN, false));
     }
 
     @Test
     void nodeWithFewRequests_doesNotThrottleOthers() {
         busy(0, 0);
         assertThat(throttle.share()).isLessThan(1);
-        assertThat(throttle.told()).isEqualTo(new Handshake.Background(1, true));
+        assertThat(throttle.advertised()).isEqualTo(new Handshake.Background(1, true));
     }
 
     @Test
     void idleNode_measuresWhileAnotherMemberWorks() {
         quiet(MILLI);
         runtime.advance(10 * SECOND);
-        assertThat(throttle.told()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN, false));
+        assertThat(throttle.advertised()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN, false));
         other.background = new Handshake.Background(1, true);
-        throttle.told();
+        throttle.advertised();
         for (int step = 0; step < 2; step++) {
-            throttle.told();
+            throttle.advertised();
             for (int i = 0; i < 1_000; i++) {
                 stats.written(10 * MILLI);
             }
             runtime.advance(SECOND / 2);
         }
-        assertThat(throttle.told()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN / 2, false));
+        assertThat(throttle.advertised()).isEqualTo(new Handshake.Background(BackgroundThrottle.BEGIN / 2, false));
     }
 
     @Test

@@ -67,7 +67,7 @@ class PartitionTreesTest {
 
     private void end(CommitBatch batch, int number) {
         staged.remove(key(number).toString());
-        batch.tellFollowers();
+        batch.notifyFollowers();
     }
 
     private void put(int number, StoredRecord before, StoredRecord after) {
@@ -180,7 +180,7 @@ class PartitionTreesTest {
         if (!isShown) {
             apply(first);
         }
-        first.tellFollowers();
+        first.notifyFollowers();
         apply(second);
         apply(fresh);
         build(1);
@@ -198,7 +198,7 @@ class PartitionTreesTest {
         CommitBatch later = staged(1, write(2), write(3));
 
         lost.end(new StorageException("the disk is full", null));
-        lost.tellFollowers();
+        lost.notifyFollowers();
 
         assertThat(trees.ready(0)).isNull();
         build(ALL);

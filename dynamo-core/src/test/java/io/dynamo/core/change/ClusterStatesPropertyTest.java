@@ -45,7 +45,7 @@ class ClusterStatesPropertyTest {
             } else if (random.nextBoolean()) {
                 state = state.join(member("new-" + steps));
             } else {
-                state = state.remove(state.present().get(random.nextInt(2)));
+                state = state.remove(state.currentIds().get(random.nextInt(2)));
             }
         }
         return state;

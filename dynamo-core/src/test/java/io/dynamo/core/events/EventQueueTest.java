@@ -60,7 +60,7 @@ class EventQueueTest {
     }
 
     private static void tell(EventSink sink, int number) {
-        sink.tell(RecoveryChanged.class, (node, at) -> new RecoveryChanged(node, at, number));
+        sink.emit(RecoveryChanged.class, (node, at) -> new RecoveryChanged(node, at, number));
     }
 
     private static void await(CountDownLatch latch) {

@@ -75,7 +75,7 @@ class HintCountersTest {
         } else {
             engine.write(batch.writes(), Durability.SYNC, batch::end);
         }
-        batch.tellFollowers();
+        batch.notifyFollowers();
     }
 
     private void assertCountedAsOnDisk() {
@@ -151,7 +151,7 @@ class HintCountersTest {
         HintStore bounded = new HintStore(engine, small);
         CommitBatch put = new CommitBatch();
         stage(bounded, key, StoredRecord.NONE, one, put);
-        put.tellFollowers();
+        put.notifyFollowers();
         StoredKey other = StoredKey.of("s", new byte[] {2}, PARTITIONS);
 
         CommitBatch delete = new CommitBatch();
@@ -160,7 +160,7 @@ class HintCountersTest {
         assertThatThrownBy(() -> stage(bounded, other, StoredRecord.NONE, one, next))
                 .isInstanceOf(HintsFullException.class);
         assertThat(next.writes().isEmpty()).isTrue();
-        delete.tellFollowers();
+        delete.notifyFollowers();
         stage(bounded, other, StoredRecord.NONE, one, next);
 
         assertThat(small.figures().bytes()).isEqualTo(HintCounters.size(other, one));

@@ -20,18 +20,18 @@ class DirectoryTablePropertyTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
 
     /** The model: a list of everything that was ever reported, from which nothing is removed. */
-    private record Said(Set<String> present, Map<String, Integer> retired) {
+    private record Said(Set<String> current, Map<String, Integer> retired) {
 
         static Said nothing() {
             return new Said(new TreeSet<>(), new TreeMap<>());
         }
 
         Said copy() {
-            return new Said(new TreeSet<>(present), new TreeMap<>(retired));
+            return new Said(new TreeSet<>(current), new TreeMap<>(retired));
         }
 
         void with(String member, int directory) {
-            present.add(member + directory);
+            current.add(member + directory);
         }
 
         void retire(String member, int directory) {
@@ -43,26 +43,26 @@ class DirectoryTablePropertyTest {
         }
 
         void hear(Said other) {
-            present.addAll(other.present);
+            current.addAll(other.current);
             other.retired.forEach(
                     (name, ordinal) -> retired.put(name, Math.max(ordinal, retired.getOrDefault(name, 0))));
         }
 
         String show() {
-            Set<String> left = new TreeSet<>(present);
+            Set<String> left = new TreeSet<>(current);
             left.removeIf(retired::containsKey);
             return left + " " + retired;
         }
     }
 
     private static String show(DirectoryTable table) {
-        Set<String> present = new TreeSet<>();
+        Set<String> current = new TreeSet<>();
         Map<String, Integer> retired = new TreeMap<>();
         table.entries().forEach((member, entry) -> {
-            entry.present().forEach(directory -> present.add(member + directory.low()));
+            entry.current().forEach(directory -> current.add(member + directory.low()));
             entry.retired().forEach((directory, ordinal) -> retired.put(member + directory.low(), ordinal));
         });
-        return present + " " + retired;
+        return current + " " + retired;
     }
 
     /** One node: its table, and the model's. */

@@ -40,8 +40,8 @@ class DirectoryTableTest {
 
         assertThat(table.with("a", ONE)).isSameAs(table);
         assertThat(table.merge(DirectoryTable.EMPTY.with("a", ONE))).isSameAs(table);
-        assertThat(table.of("a").present()).containsExactly(TWO);
-        assertThat(table.of("b").present()).isEmpty();
+        assertThat(table.of("a").current()).containsExactly(TWO);
+        assertThat(table.of("b").current()).isEmpty();
     }
 
     /**
@@ -60,15 +60,15 @@ class DirectoryTableTest {
                 .retire("a", List.of(THREE))
                 .with("a", four);
 
-        assertThat(sawMore.merge(sawLess).of("a").present()).containsExactly(four);
+        assertThat(sawMore.merge(sawLess).of("a").current()).containsExactly(four);
     }
 
     @Test
     void contestedId_keepsBothDirectories_untilOneIsRetired() {
         DirectoryTable both = DirectoryTable.EMPTY.with("a", ONE).merge(DirectoryTable.EMPTY.with("a", TWO));
 
-        assertThat(both.of("a").present()).containsExactly(ONE, TWO);
-        assertThat(both.retire("a", List.of(ONE)).of("a").present()).containsExactly(TWO);
+        assertThat(both.of("a").current()).containsExactly(ONE, TWO);
+        assertThat(both.retire("a", List.of(ONE)).of("a").current()).containsExactly(TWO);
     }
 
     @Test
@@ -79,7 +79,7 @@ class DirectoryTableTest {
         }
 
         assertThat(table.of("a").retired()).hasSize(DirectoryTable.KEPT).doesNotContainKey(new DirectoryId(0, 0));
-        assertThat(table.with("a", new DirectoryId(0, 0)).of("a").present()).hasSize(1);
+        assertThat(table.with("a", new DirectoryId(0, 0)).of("a").current()).hasSize(1);
     }
 
     @Test

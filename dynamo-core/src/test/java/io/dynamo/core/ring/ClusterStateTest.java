@@ -63,7 +63,7 @@ class ClusterStateTest {
                 .hasMessageContaining("1001 node ids; allowed: 1000");
         assertThatThrownBy(() -> full.replace("n1000", "new")).hasMessageContaining("1001 node ids");
         assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(full.replace("n1000", "n1999")))
-                        .present())
+                        .currentIds())
                 .contains("n1999");
     }
 
@@ -74,7 +74,7 @@ class ClusterStateTest {
         assertThatThrownBy(() -> removing.join(elsewhere))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("node b still owns partitions with node.weight = 1 and node.zone = \"\"");
-        assertThat(removing.advance().advance().join(elsewhere).present()).contains("b");
+        assertThat(removing.advance().advance().join(elsewhere).currentIds()).contains("b");
     }
 
     @Test
@@ -126,30 +126,30 @@ class ClusterStateTest {
     @Test
     void leave_endsAsRemoved() {
         ClusterState left = THREE.leave("b").advance().advance();
-        assertThat(left.present()).containsExactly("a", "c");
+        assertThat(left.currentIds()).containsExactly("a", "c");
         assertThat(left.member("b").standing()).isEqualTo(Standing.REMOVED);
-        assertThat(left.join(member("b")).present()).containsExactly("a", "b", "c");
+        assertThat(left.join(member("b")).currentIds()).containsExactly("a", "b", "c");
     }
 
     @Test
     void leave_whileStillJoining_isOverAtOnce() {
         ClusterState left = THREE.join(member("d")).leave("d");
         assertThat(left.phase()).isEqualTo(Phase.STABLE);
-        assertThat(left.present()).containsExactly("a", "b", "c");
+        assertThat(left.currentIds()).containsExactly("a", "b", "c");
     }
 
     @Test
     void replace_waitsForTheNewNode_andMovesNothingElse() {
         ClusterState waiting = THREE.replace("b", "x");
         assertThat(waiting.member("x").isExpected()).isTrue();
-        assertThat(waiting.abort().present()).containsExactly("a", "b", "c");
+        assertThat(waiting.abort().currentIds()).containsExactly("a", "b", "c");
 
         ClusterState started = waiting.join(member("x"));
         assertThat(started.member("x").isExpected()).isFalse();
         assertThat(started.remove("b").next().digest()).isEqualTo(started.next().digest());
 
         ClusterState replaced = started.advance().advance();
-        assertThat(replaced.present()).containsExactly("a", "c", "x");
+        assertThat(replaced.currentIds()).containsExactly("a", "c", "x");
         for (int partition = 0; partition < 16; partition++) {
             assertThat(owner(replaced, partition))
                     .isEqualTo(owner(THREE, partition).replace("b", "x"));
@@ -167,7 +167,7 @@ class ClusterStateTest {
         ClusterState aborted = THREE.join(member("d")).leave("a").abort();
         assertThat(aborted.phase()).isEqualTo(Phase.STABLE);
         assertThat(aborted.digest()).isEqualTo(THREE.digest());
-        assertThat(aborted.present()).containsExactly("a", "b", "c");
+        assertThat(aborted.currentIds()).containsExactly("a", "b", "c");
     }
 
     /** A node repeats its request until it is answered: it must not undo the abort. */
@@ -178,7 +178,7 @@ class ClusterStateTest {
         assertThatThrownBy(() -> aborted.join(joining)).hasMessageStartingWith(ClusterState.REMOVED);
 
         Member empty = new Member("d", new Address("d", 1), 1, "", Standing.JOINED, 8);
-        assertThat(aborted.join(empty).present()).contains("d");
+        assertThat(aborted.join(empty).currentIds()).contains("d");
     }
 
     /** An IllegalStateException would be retried, and succeed once the change has ended. */
@@ -271,7 +271,7 @@ class ClusterStateTest {
 
     @Test
     void impossibleChanges_areRefused() {
-        assertThatThrownBy(() -> THREE.join(member("a"))).hasMessageContaining("is a member already");
+        assertThatThrownBy(() -> THREE.join(member("a"))).hasMessageContaining("is already a member");
         assertThatThrownBy(() -> THREE.leave("x")).hasMessageContaining("members are [a, b, c]");
         assertThatThrownBy(() -> THREE.leave("a").leave("b").leave("c")).hasMessageContaining("is the last member");
         assertThatThrownBy(() -> THREE.leave("a").advance().leave("b")).hasMessageContaining("try again");

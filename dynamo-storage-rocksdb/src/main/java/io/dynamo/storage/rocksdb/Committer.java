@@ -109,7 +109,8 @@ final class Committer implements Runnable {
             }
             queuedBytes.addAndGet(-bytes);
             refusal = new StorageException(
-                    "too many writes wait for the disk at " + path + ": " + queue.size() + " batches with " + before
+                    "too many writes are waiting for the disk at " + path + ": " + queue.size() + " batches with "
+                            + before
                             + " bytes (storage.rocksdb.max-queued-batches = " + settings.queuedBatchesMax()
                             + ", max-queued-bytes = " + settings.queuedBytesMax()
                             + " bytes); nothing was written: retry later, or write more slowly",
@@ -205,7 +206,7 @@ final class Committer implements Runnable {
                 }
                 syncSequencesWhenDue();
             } catch (RuntimeException | Error e) {
-                // Most likely the heap is full. The thread must go on, as every writer waits for its answer.
+                // Most likely the heap is full. The thread must keep running, as every writer waits for its answer.
                 failure = failure == null ? outOfMemory : failure;
             }
         }
@@ -215,7 +216,7 @@ final class Committer implements Runnable {
         try {
             return queue.poll(SYNC_EVERY_NANOS, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            // The engine never interrupts this thread. If a completion did, the thread must go on.
+            // The engine never interrupts this thread. If a completion did, the thread must keep running.
             return null;
         }
     }
@@ -323,7 +324,7 @@ final class Committer implements Runnable {
                 ? null
                 : new StorageException(
                         "the engine at " + path
-                                + " takes no writes since one failed (nothing was written): open the engine again;"
+                                + " accepts no writes since one failed (nothing was written): open the engine again;"
                                 + " cause: "
                                 + first.getMessage(),
                         first);

@@ -81,9 +81,6 @@ final class NativeDatabase {
      * Opens the database, and creates it if it has never been written to. Otherwise a missing database or column family
      * is an error.
      *
-     * @param settings the engine's settings
-     * @param reading the content of the sequence file
-     * @return the open database
      * @throws RocksDBException if it cannot be opened
      */
     static NativeDatabase open(RocksDbSettings settings, Reading reading) throws RocksDBException {

@@ -169,8 +169,7 @@ final class NativeLibrary {
     }
 
     private static void copy(String name, Path place, Path library) throws IOException {
-        // The same name for every process, so that the next one overwrites a file that a killed process left
-        // incomplete.
+        // The same name forevery process, so that the next one overwrites a file that a killed process left incomplete.
         Path part = place.resolve(name + ".part");
         try (FileChannel lock =
                         FileChannel.open(place.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -111,7 +111,7 @@ final class RocksDbScan implements StorageEngine.Scan {
             return true;
         }
         try {
-            // An invalid iterator means the end of the range or an unreadable block. The status tells them apart.
+            // An invalid iterator means the end of the range or an unreadable block. The status distinguishes them.
             iterator.status();
         } catch (RocksDBException e) {
             throw RocksDbErrors.failed("scan", path, e);

@@ -7,7 +7,6 @@ import io.dynamo.spi.StorageProvider;
 /** Opens storage engines on RocksDB, for {@code storage.engine = rocksdb}. */
 public final class RocksDbStorageProvider implements StorageProvider {
 
-    /** Creates the provider. */
     public RocksDbStorageProvider() {}
 
     @Override

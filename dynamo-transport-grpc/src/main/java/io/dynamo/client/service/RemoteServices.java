@@ -22,26 +22,18 @@ public final class RemoteServices {
     /**
      * Creates the services. They refuse every call until {@link #open}.
      *
-     * @param admins with TLS, the names in certificates that may change the cluster, beside those of its members
+     * @param admins with TLS, the names in certificates that may change the cluster, besides those of its members
      */
     public RemoteServices(List<String> admins) {
         this.admins = admins;
     }
 
-    /**
-     * Returns the services, to be added to a gRPC server.
-     *
-     * @return both services
-     */
+    /** Returns the services, to be added to a gRPC server. */
     public List<BindableService> services() {
         return List.of(new KeyValueService(this), new AdminService(this));
     }
 
-    /**
-     * Starts to serve clients.
-     *
-     * @param node the node's service for clients
-     */
+    /** Starts serving clients. */
     public void open(ClientService node) {
         service = node;
     }

@@ -17,14 +17,17 @@ import javax.naming.InvalidNameException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Tells the admin service whose certificate asks for a change of the cluster. Other calls are open to all clients. */
+/**
+ * Passes the names in the caller's certificate to the admin service, for changes of the cluster. Other calls are open
+ * to all clients.
+ */
 final class CallerNames implements ServerInterceptor {
 
     private static final String CHANGE = AdminGrpc.getChangeMethod().getFullMethodName();
 
     private CallerNames() {}
 
-    static ServerServiceDefinition toldTo(ServerServiceDefinition service) {
+    static ServerServiceDefinition passedTo(ServerServiceDefinition service) {
         return ServerInterceptors.intercept(service, new CallerNames());
     }
 

@@ -29,7 +29,10 @@ final class Dialer {
      */
     static final int WINDOW_BYTES = 1 << 20;
 
-    /** The most bytes that gRPC may buffer for a stream. Above it, frames wait in the bounded queue of {@link Peer}. */
+    /**
+     * The maximum number of bytes that gRPC may buffer for a stream. Above it, frames wait in the bounded queue of
+     * {@link Peer}.
+     */
     private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
 
     private final GrpcSettings settings;

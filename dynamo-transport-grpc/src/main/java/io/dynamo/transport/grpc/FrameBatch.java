@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class FrameBatch {
 
     /**
-     * The most frames that a receiver accepts in one message. Without a limit, a small message of empty frames could
-     * cause millions of calls.
+     * The maximum number of frames that a receiver accepts in one message. Without a limit, a small message of empty
+     * frames could cause millions of calls.
      */
     static final int FRAMES_MAX = 1_024;
 

@@ -46,7 +46,7 @@ final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBat
             }
             return batch;
         } catch (ProtocolException e) {
-            // Not thrown, because gRPC would log a stack trace for each malformed message that anybody sends.
+            // Not thrown, because gRPC would log a stack trace for each malformed message that it receives.
             return FrameBatch.malformed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

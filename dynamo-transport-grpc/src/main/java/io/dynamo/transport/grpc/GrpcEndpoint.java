@@ -119,7 +119,7 @@ final class GrpcEndpoint {
         return new Address(settings.host(), server.getPort());
     }
 
-    /** Starts to serve clients, if the settings allow them. */
+    /** Starts serving clients, if the settings allow them. */
     void serve(ClientService node) {
         if (settings.clients()) {
             clients.open(node);
@@ -159,7 +159,7 @@ final class GrpcEndpoint {
         return known != null && known.isRefused();
     }
 
-    /** Closes everything at once, and waits for that less than a second. Does not wait if called on an event loop. */
+    /** Closes everything at once, and waits less than a second for that. Does not wait if called on an event loop. */
     void close() {
         closed = true;
         frames.close();
@@ -201,8 +201,8 @@ final class GrpcEndpoint {
         if (settings.clients()) {
             updateHealth();
             clients.services()
-                    .forEach(service ->
-                            builder.addService(MalformedRequests.refusedBy(CallerNames.toldTo(service.bindService()))));
+                    .forEach(service -> builder.addService(
+                            MalformedRequests.refusedBy(CallerNames.passedTo(service.bindService()))));
         }
         return harden(builder).build();
     }

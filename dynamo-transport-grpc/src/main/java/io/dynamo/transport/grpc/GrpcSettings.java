@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * @param connectTimeout the time limit for a TCP connection to a peer, and then for its first answer
  * @param reconnectMin the pause after the first failure; it doubles with each further one
  * @param reconnectMax the longest pause
- * @param tls the certificate files
  */
 record GrpcSettings(
         String host,

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs at most one problem of each peer in a minute. Strangers can cause such problems as often as they like, and must
+ * Logs at most one problem of each peer per minute. Strangers can cause such problems as often as they like, and must
  * not fill the disk.
  *
  * <p>Thread: safe for use by many threads.

@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /**
- * Answers requests that are no valid protobuf with INVALID_ARGUMENT. gRPC alone would log each of them as SEVERE, with
+ * Answers requests that are not valid protobuf with INVALID_ARGUMENT. gRPC alone would log each of them as SEVERE, with
  * its stack trace, so that strangers could fill the disk.
  */
 final class MalformedRequests implements ServerInterceptor {

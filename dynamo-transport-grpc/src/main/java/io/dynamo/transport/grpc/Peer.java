@@ -174,8 +174,8 @@ final class Peer {
     }
 
     /**
-     * Notes that the peer has accepted the stream. The failures are forgotten when the stream has lasted for a while: a node
-     * that is no member is accepted first, and refused after its first frames.
+     * Records that the peer has accepted the stream. The failures are forgotten when the stream has lasted for a while:
+     * a node that is not a member is accepted first, and refused after its first frames.
      */
     void accepted(PeerStream from) {
         if (from == stream && !closed) {

@@ -35,7 +35,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     void start() {
         call.start(this, dialer.introduction());
         // Once to connect, and once to answer. Keepalive does not cover this time: its pings begin with the first bytes
-        // of the peer, and a peer that dies before would be waited for without limit.
+        // of the peer, and a peer that dies earlier would be waited for without limit.
         long limitMillis = 2 * dialer.settings().connectTimeout().toMillis();
         var unused = loop.schedule(
                 () -> {

@@ -37,7 +37,7 @@ class ChangeLogIT {
 
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(log.warnings())
-                            .anyMatch(line -> line.contains("the change waits"))
+                            .anyMatch(line -> line.contains("the change is blocked"))
                             .anyMatch(line -> line.contains("a frame holds at most 1572864")));
         }
     }

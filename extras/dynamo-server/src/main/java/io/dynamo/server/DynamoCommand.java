@@ -147,7 +147,7 @@ final class DynamoCommand extends ChangeCommands {
 
     private void printSettings(MemberChange join, Membership now) {
         if (now.members().stream().anyMatch(member -> member.id().equals(join.node()))) {
-            err().println(join.node() + " is a member already");
+            err().println(join.node() + " is already a member");
             return;
         }
         out().println("Start the new node with the settings of the others, and these:");

@@ -10,6 +10,7 @@ import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.SynchronizedTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
@@ -87,13 +88,7 @@ final class SourceRules {
         try {
             for (CompilationUnitTree unit : task.parse()) {
                 String path = unit.getSourceFile().toUri().getPath().substring(1);
-                new Scan(
-                                path,
-                                mayWait.contains(path),
-                                unit,
-                                Trees.instance(task).getSourcePositions(),
-                                found)
-                        .scan(unit, null);
+                new Scan(path, mayWait.contains(path), unit, Trees.instance(task), found).scan(unit, null);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -120,16 +115,18 @@ final class SourceRules {
         private final String fileName;
         private final boolean mayWait;
         private final CompilationUnitTree unit;
+        private final Trees trees;
         private final SourcePositions positions;
         private final List<String> found;
         private boolean testReported;
 
-        Scan(String path, boolean mayWait, CompilationUnitTree unit, SourcePositions positions, List<String> found) {
+        Scan(String path, boolean mayWait, CompilationUnitTree unit, Trees trees, List<String> found) {
             this.path = path;
             this.mayWait = mayWait;
             this.fileName = path.substring(path.lastIndexOf('/') + 1);
             this.unit = unit;
-            this.positions = positions;
+            this.trees = trees;
+            this.positions = trees.getSourcePositions();
             this.found = found;
         }
 
@@ -139,7 +136,35 @@ final class SourceRules {
             if (BANNED_PACKAGE.matcher(name).find()) {
                 report(node.getPackage(), "package " + name + ": name it after what it does");
             }
+            if (path.startsWith("dynamo-api/src/main/") && !name.equals("io.dynamo.internal")) {
+                node.getTypeDecls().forEach(type -> requireJavadoc(type, false));
+            }
             return super.visitCompilationUnit(node, unused);
+        }
+
+        /** Checks a declaration and its members, as far as applications see them. An override inherits its comment. */
+        private void requireJavadoc(Tree node, boolean isInInterface) {
+            ModifiersTree modifiers = node instanceof ClassTree type
+                    ? type.getModifiers()
+                    : node instanceof MethodTree method
+                            ? method.getModifiers()
+                            : node instanceof VariableTree field ? field.getModifiers() : null;
+            if (modifiers == null || !isVisible(modifiers.getFlags(), isInInterface)) {
+                return;
+            }
+            if (trees.getDocComment(trees.getPath(unit, node)) == null
+                    && !modifiers.toString().contains("@Override")) {
+                report(node, "public element without javadoc: say what it is or does");
+            }
+            if (node instanceof ClassTree type) {
+                type.getMembers().forEach(member -> requireJavadoc(member, type.getKind() == Tree.Kind.INTERFACE));
+            }
+        }
+
+        private static boolean isVisible(Set<Modifier> flags, boolean isInInterface) {
+            return isInInterface
+                    ? !flags.contains(Modifier.PRIVATE)
+                    : flags.contains(Modifier.PUBLIC) || flags.contains(Modifier.PROTECTED);
         }
 
         @Override

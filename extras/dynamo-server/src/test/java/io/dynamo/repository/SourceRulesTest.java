@@ -62,6 +62,22 @@ class SourceRulesTest {
         assertThat(SourceRules.violations(tests + "Load.java", waits, false)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "public class S {} | 1",
+                "/** S. */ public class S { public S() {} protected int f; void hidden() {} } | 2",
+                "/** S. */ public interface S { void m(); private void hidden() {} record R() {} } | 2",
+                "/** S. */ public enum S { /** A. */ A, B } | 1",
+                "/** S. */ public record S(int x) { @Override public int x() { return x; } } | 0",
+                "class S { public void m() {} } | 0"
+            })
+    void apiElement_withoutJavadoc_isFoundIfVisible(String source, int violations) {
+        assertThat(SourceRules.violations("dynamo-api/src/main/java/p/S.java", "package p; " + source))
+                .hasSize(violations);
+    }
+
     @Test
     void staticImportOfASleep_isFound() {
         assertThat(SourceRules.violations(

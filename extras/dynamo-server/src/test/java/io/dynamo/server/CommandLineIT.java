@@ -143,7 +143,7 @@ class CommandLineIT {
                 assertThat(succeeded(added.join())).contains("d  127", "  west");
                 assertThat(d.admin().members().phase()).isEqualTo(Phase.STABLE);
                 Run again = three.run("add d");
-                assertThat(again.err()).startsWith("d is a member already");
+                assertThat(again.err()).startsWith("d is already a member");
                 assertThat(succeeded(again)).isEqualTo(succeeded(three.run("members")));
             }
         }

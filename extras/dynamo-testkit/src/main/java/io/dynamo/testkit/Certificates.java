@@ -11,17 +11,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/**
- * A self-signed certificate and its private key, for tests with TLS.
- *
- * @param cert the PEM file of the certificate
- * @param key the PEM file of the key
- */
+/** A self-signed certificate and its private key, for tests with TLS. */
 public record Certificates(Path cert, Path key) {
 
     private static final String PASSWORD = "secret";
 
-    /** Makes a certificate for 127.0.0.1 that names a node or a client, with the JDK's keytool. */
+    /** Creates a certificate for 127.0.0.1 that names a node or a client, with the JDK's keytool. */
     public static Certificates make(Path folder, String file, String name)
             throws IOException, GeneralSecurityException {
         Path store = folder.resolve(file + ".p12");

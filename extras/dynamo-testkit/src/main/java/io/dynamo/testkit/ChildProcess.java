@@ -45,7 +45,7 @@ public class ChildProcess implements AutoCloseable {
         return command;
     }
 
-    /** Lets a command hear Ctrl-C, which the children of a build in the background ignore. Needs GNU {@code env}. */
+    /** Lets a command receive Ctrl-C, which the children of a background build ignore. Needs GNU {@code env}. */
     public static List<String> interruptible(List<String> command) {
         List<String> wrapped = new ArrayList<>(List.of("env", "--default-signal=INT"));
         wrapped.addAll(command);
@@ -81,7 +81,7 @@ public class ChildProcess implements AutoCloseable {
         return exitCode(PATIENCE);
     }
 
-    /** Does the same for a process that may take longer than {@link #PATIENCE}. */
+    /** Waits for the end of a process that may take longer than {@link #PATIENCE}. */
     public final int exitCode(Duration limit) {
         assertThat(process.onExit()).as(this::output).succeedsWithin(limit);
         return process.exitValue();
@@ -93,13 +93,13 @@ public class ChildProcess implements AutoCloseable {
         return exitCode();
     }
 
-    /** Sends SIGKILL to all at once, and waits for their end. */
+    /** Sends SIGKILL to all processes at once, and waits until they end. */
     public static void kill(List<? extends ChildProcess> all) {
         all.forEach((ChildProcess child) -> child.process.destroyForcibly());
         all.forEach(ChildProcess::exitCode);
     }
 
-    /** Sends a signal with the program {@code kill}: INT is what Ctrl-C sends, STOP makes the process stand still. */
+    /** Sends a signal with the program {@code kill}: INT is what Ctrl-C sends, STOP freezes the process. */
     public final void signal(String name) {
         List<String> command = List.of("kill", "-" + name, Long.toString(process.pid()));
         try (ChildProcess kill = new ChildProcess(output.resolveSibling("."), command)) {

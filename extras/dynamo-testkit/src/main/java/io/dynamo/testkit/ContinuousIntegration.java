@@ -9,7 +9,7 @@ public final class ContinuousIntegration {
 
     private ContinuousIntegration() {}
 
-    /** Services set it to true or 1, or to their name; a person who does not want that sets it to false. */
+    /** Services set it to true or 1, or to their name; set it to false to opt out. */
     static boolean isOn(@Nullable String variable) {
         return variable != null && !variable.isBlank() && !variable.trim().equalsIgnoreCase("false");
     }

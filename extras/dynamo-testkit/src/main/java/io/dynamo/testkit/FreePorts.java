@@ -34,7 +34,6 @@ public final class FreePorts {
      * Finds ports in a row that were all free a moment ago.
      *
      * @param count how many, fewer than 100
-     * @return the first
      */
     public static int inARow(int count) {
         return OF_THIS_JVM.take(count);

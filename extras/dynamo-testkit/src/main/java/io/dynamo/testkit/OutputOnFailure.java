@@ -14,7 +14,7 @@ import org.opentest4j.TestAbortedException;
  * with {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
  */
 public final class OutputOnFailure implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
-    // One for the JVM, and never taken back: loggers keep the stream that they saw first.
+    // One for the JVM, and never undone: loggers keep the stream that they saw first.
     private static final PrintStream CONSOLE = System.out;
     private static final Tail TAIL = new Tail();
     private static final PrintStream HELD = new PrintStream(TAIL, true, StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package io.dynamo.testkit;
 
-/** Tells a test that has both the tags {@code deep} and {@code nightly} how long to run. */
+/** Decides how long a test runs if it has both the tags {@code deep} and {@code nightly}. */
 public final class Tier {
 
     private Tier() {}

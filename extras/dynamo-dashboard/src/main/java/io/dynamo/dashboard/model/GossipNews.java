@@ -62,7 +62,7 @@ public final class GossipNews {
     synchronized void add(NodeEvent.ClusterChanged event) {
         Informed learner = new Informed(
                 NodeIds.shown(event.node()),
-                NodeIds.shown(event.toldBy()),
+                NodeIds.shown(event.learnedFrom()),
                 event.at().toEpochMilli());
         if (isLast(event.number())) {
             informed.put(learner.node(), learner);

@@ -11,8 +11,8 @@ class GossipNewsTest {
 
     private final GossipNews news = new GossipNews(new Journal(0));
 
-    private void changed(String node, long step, String toldBy) {
-        news.add(new ClusterChanged(node, Instant.ofEpochMilli(step), step, toldBy));
+    private void changed(String node, long step, String learnedFrom) {
+        news.add(new ClusterChanged(node, Instant.ofEpochMilli(step), step, learnedFrom));
     }
 
     @Test

@@ -62,20 +62,15 @@ public final class History {
         }
     }
 
-    /**
-     * Sets the guarantees of a key. Must be called before the history is checked.
-     *
-     * @param key the key
-     * @param promise the guarantees of its store
-     */
+    /** Sets the guarantees of a key. Must be called before the history is checked. */
     public void promise(String key, Rules promise) {
         rules.put(key, promise);
     }
 
     /**
-     * Says that wall clocks agree, so that the order of writes decides where the last write wins.
+     * Declares that wall clocks agree, so that the order of writes decides where the last write wins.
      *
-     * @param nanos the most that two of them differ by
+     * @param nanos the largest difference between two clocks
      */
     public void clocksDifferBy(long nanos) {
         skewNanosMax = nanos;
@@ -84,10 +79,6 @@ public final class History {
     /**
      * Adds a write that a client begins.
      *
-     * @param key the key
-     * @param isDelete whether the write is a delete
-     * @param client the client
-     * @param nowNanos the time
      * @param seen the writes that its causal context covers
      * @return the event; its outcomes are added to it
      */
@@ -97,11 +88,7 @@ public final class History {
         return write;
     }
 
-    /**
-     * Adds a finished read.
-     *
-     * @param read the read and its result
-     */
+    /** Adds a finished read. */
     public void read(ReadEvent read) {
         reads.add(read);
     }
@@ -116,9 +103,8 @@ public final class History {
     }
 
     /**
-     * Notes that two coordinators executed a write, because they could not hear each other.
+     * Records that two coordinators executed a write, because they could not hear each other.
      *
-     * @param number the number of the write
      * @param coveringRepeat the writes whose contexts cover the version of the second coordinator
      */
     public void executedTwice(int number, SortedSet<Integer> coveringRepeat) {
@@ -134,12 +120,7 @@ public final class History {
         writeIdRetention = retention;
     }
 
-    /**
-     * Notes that a replica stored the repeat of a write although it had replaced the first attempt.
-     *
-     * @param number the number of the write
-     * @param repeat the circumstances
-     */
+    /** Records that a replica stored the repeat of a write although it had replaced the first attempt. */
     public void storedLate(int number, LateRepeat repeat) {
         lateRepeats.computeIfAbsent(number, ignored -> new ArrayList<>()).add(repeat);
     }
@@ -156,33 +137,18 @@ public final class History {
                         .anyMatch(one -> one.isFirstCoordinator() && one.idAge().compareTo(kept) > 0);
     }
 
-    /**
-     * Notes that a node lost copies that it had acknowledged, by a wiped disk or by a power cut before a sync.
-     *
-     * @param node the node
-     * @param nanos the time
-     */
+    /** Records that a node lost copies that it had acknowledged, by a wiped disk or by a power cut before a sync. */
     public void destroyed(String node, long nanos) {
         destructions.add(new Destruction(node, nanos));
     }
 
-    /**
-     * Notes that a node lost all its copies. It answers no reads until they are restored.
-     *
-     * @param node the node
-     * @param nanos the time
-     */
+    /** Records that a node lost all its copies. It answers no reads until they are restored. */
     public void wiped(String node, long nanos) {
         restored(node, nanos);
         absences.add(new Absence(node, nanos, Long.MAX_VALUE));
     }
 
-    /**
-     * Notes that a wiped node has copied all data back from the other replicas.
-     *
-     * @param node the node
-     * @param nanos the time
-     */
+    /** Records that a wiped node has copied all data back from the other replicas. */
     public void restored(String node, long nanos) {
         absences.replaceAll(absence -> absence.node().equals(node) && absence.isAt(nanos)
                 ? new Absence(node, absence.fromNanos(), nanos)
@@ -192,7 +158,6 @@ public final class History {
     /**
      * Adds a fault or another event of the cluster to the timeline.
      *
-     * @param nanos the time
      * @param what the event in words
      */
     public void happened(long nanos, String what) {
@@ -211,7 +176,6 @@ public final class History {
     /**
      * Returns the replicas of a key.
      *
-     * @param key the key
      * @return their node ids
      */
     public List<String> owners(String key) {
@@ -221,9 +185,6 @@ public final class History {
     /**
      * Counts the nodes that lost copies since a write began, including those that restored them. Each may have
      * acknowledged the write as a fallback.
-     *
-     * @param write the write
-     * @return 0 or more
      */
     public int destroyedSince(WriteEvent write) {
         SortedSet<String> lost = destroyed(write);
@@ -236,10 +197,8 @@ public final class History {
     }
 
     /**
-     * Tells whether a node has lost copies for good since a write began.
+     * Returns whether a node has lost copies for good since a write began.
      *
-     * @param node the node
-     * @param write the write
      * @return false if it still has every copy that it acknowledged since
      */
     public boolean isDestroyedSince(String node, WriteEvent write) {
@@ -257,7 +216,7 @@ public final class History {
     }
 
     /**
-     * Tells whether enough copies of a write survived, so that losing it is a violation. A wiped owner restores its
+     * Returns whether enough copies of a write survived, so that losing it is a violation. A wiped owner restores its
      * copies from the other owners, unless all were wiped at once. Copies on fallbacks are not restored.
      */
     boolean mustSurvive(WriteEvent write) {
@@ -267,7 +226,7 @@ public final class History {
                 : destroyed(write).size() + mostAbsentAtOnce(write, Long.MAX_VALUE) < promise.w();
     }
 
-    /** Returns a write and all that it has seen, directly or not. */
+    /** Returns a write and all writes that it has seen, directly or indirectly. */
     public Set<Integer> pastOf(int number) {
         TreeSet<Integer> all = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(number));

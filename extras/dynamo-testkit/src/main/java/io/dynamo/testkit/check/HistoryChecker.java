@@ -38,7 +38,6 @@ public final class HistoryChecker {
     /**
      * Checks a complete history.
      *
-     * @param history the history
      * @return the violations, each beginning with the invariant and the key
      */
     public static List<String> check(History history) {
@@ -161,7 +160,7 @@ public final class HistoryChecker {
      */
     private List<WriteEvent> mustBeSeenBy(ReadEvent read) {
         History.Rules rules = history.rules(read.key());
-        int answered = primaries(rules, read.answered());
+        int answered = owners(rules, read.answered());
         List<WriteEvent> writes = new ArrayList<>();
         for (WriteEvent write : history.writes) {
             if (write.key.equals(read.key())
@@ -178,7 +177,7 @@ public final class HistoryChecker {
     /**
      * Counts the owners among the nodes. A fallback guarantees nothing to readers before it has delivered its hints.
      */
-    private static int primaries(History.Rules rules, List<String> nodes) {
+    private static int owners(History.Rules rules, List<String> nodes) {
         int count = 0;
         for (String owner : rules.owners()) {
             count += nodes.contains(owner) ? 1 : 0;

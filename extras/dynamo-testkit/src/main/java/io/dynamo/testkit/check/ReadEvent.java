@@ -7,14 +7,12 @@ import java.util.TreeSet;
 /**
  * The result of one read.
  *
- * @param key the key
  * @param values the numbers of the writes whose values were returned
  * @param deletes the deletes that the returned causal context covers
- * @param perhaps deletes of which the context covers at least one, without telling which; they can excuse a result, but
+ * @param perhaps deletes of which the context covers at least one, without showing which; they can excuse a result, but
  *     not prove a violation
  * @param beganNanos the time of the request
  * @param endedNanos the time of the response
- * @param client the client
  * @param answered the replicas that the result came from
  * @param session the writes that the client had already seen
  */
@@ -40,7 +38,7 @@ public record ReadEvent(
         return roots;
     }
 
-    /** Returns the same, and the deletes that it may cover. */
+    /** Returns those, and the deletes that the read may cover. */
     TreeSet<Integer> allRoots() {
         TreeSet<Integer> roots = roots();
         roots.addAll(perhaps);

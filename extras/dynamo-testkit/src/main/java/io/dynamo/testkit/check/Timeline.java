@@ -21,8 +21,6 @@ public final class Timeline {
     /**
      * Prints the operations on a key and the events of the cluster.
      *
-     * @param history the history
-     * @param key the key
      * @return one line per event, with its time
      */
     public static String of(History history, String key) {

@@ -46,8 +46,6 @@ public final class WriteEvent {
     /**
      * Adds the outcome of one attempt. Once the outcome is unknown, only a success settles it.
      *
-     * @param answer the outcome that the client got
-     * @param nowNanos the time
      * @param story the node and the reason, for the timeline
      */
     public void answered(Outcome answer, long nowNanos, String story) {
@@ -61,7 +59,7 @@ public final class WriteEvent {
     }
 
     /**
-     * Sets the replicas that the client was told of.
+     * Sets the replicas that were reported to the client.
      *
      * @param nodes the replicas that acknowledged the write as owners, not as fallbacks
      * @param n the number of owners at that time. If it changes, the next owners get the write before they are read
@@ -79,11 +77,7 @@ public final class WriteEvent {
         return acknowledgers;
     }
 
-    /**
-     * Returns the combined outcome of all attempts so far.
-     *
-     * @return the outcome
-     */
+    /** Returns the combined outcome of all attempts so far. */
     public Outcome outcome() {
         return outcome;
     }
@@ -97,29 +91,17 @@ public final class WriteEvent {
         return okNanos;
     }
 
-    /**
-     * Returns the number of the write in the history, which its value contains.
-     *
-     * @return 0 or more
-     */
+    /** Returns the number of the write in the history, which its value contains. */
     public int number() {
         return number;
     }
 
-    /**
-     * Returns the key that was written.
-     *
-     * @return the key
-     */
+    /** Returns the key that was written. */
     public String key() {
         return key;
     }
 
-    /**
-     * Tells whether the write is a delete.
-     *
-     * @return false for a put
-     */
+    /** Returns whether the write is a delete. */
     public boolean isDelete() {
         return isDelete;
     }

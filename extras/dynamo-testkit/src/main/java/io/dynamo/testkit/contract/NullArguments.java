@@ -22,7 +22,6 @@ public final class NullArguments {
     /**
      * Calls all public methods of a type: the static ones, or those of an object.
      *
-     * @param type the type that declares the methods
      * @param on the object; null for static methods
      * @param samples an argument for each parameter type
      * @return the calls that were not refused with the parameter's name

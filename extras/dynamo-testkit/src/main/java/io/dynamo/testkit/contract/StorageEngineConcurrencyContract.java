@@ -124,7 +124,7 @@ public abstract class StorageEngineConcurrencyContract extends StorageEngineFixt
         }
     }
 
-    /** Reads, scans or writes until the engine says it is closed; gives the number of calls. */
+    /** Reads, scans or writes until the engine says it is closed; returns the number of calls. */
     private static int useUntilClosed(StorageEngine used, int kind, CountDownLatch warm) throws Exception {
         int calls = 0;
         try {

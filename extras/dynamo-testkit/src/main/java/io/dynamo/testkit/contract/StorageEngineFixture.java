@@ -40,12 +40,11 @@ public abstract class StorageEngineFixture {
      * Opens an engine.
      *
      * @param directory where it may keep files; a second call with the same directory, after a close, opens the same data
-     * @return the engine
      */
     protected abstract StorageEngine open(Path directory);
 
     /**
-     * Whether synced writes survive a close.
+     * Returns whether synced writes survive a close.
      *
      * @return false if the engine keeps nothing on disk
      */
@@ -69,13 +68,7 @@ public abstract class StorageEngineFixture {
         write(engine, batch, Durability.BUFFERED);
     }
 
-    /**
-     * Writes and waits.
-     *
-     * @param to the engine
-     * @param batch the changes
-     * @param durability what is asked
-     */
+    /** Writes and waits. */
     protected static void write(StorageEngine to, WriteBatch batch, Durability durability) {
         try {
             assertThat(outcome(to, batch, durability)).isNull();
@@ -85,11 +78,8 @@ public abstract class StorageEngineFixture {
     }
 
     /**
-     * Writes and waits; a failure thrown counts like one handed to the completion.
+     * Writes and waits; a thrown failure counts like one passed to the completion.
      *
-     * @param to the engine
-     * @param batch the changes
-     * @param durability what is asked
      * @return the failure, or null
      * @throws Exception if there is no completion within 30 s
      */

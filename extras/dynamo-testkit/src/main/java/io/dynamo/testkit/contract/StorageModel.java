@@ -31,7 +31,7 @@ final class StorageModel {
         }
     }
 
-    /** Makes a random batch and applies it to the model. */
+    /** Creates a random batch and applies it to the model. */
     WriteBatch change() {
         WriteBatch batch = new WriteBatch();
         for (int i = random.nextInt(5); i > 0; i--) {

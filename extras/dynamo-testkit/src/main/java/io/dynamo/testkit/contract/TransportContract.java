@@ -40,7 +40,7 @@ public abstract class TransportContract {
     private final ThreadLocal<Boolean> sending = ThreadLocal.withInitial(() -> false);
 
     /**
-     * Makes a transport that is not yet started.
+     * Creates a transport that is not yet started.
      *
      * @param cluster transports of different clusters must not reach each other
      * @param node the node's id, unique within its cluster
@@ -50,8 +50,7 @@ public abstract class TransportContract {
     protected abstract Transport open(String cluster, String node, int port);
 
     /**
-     * How many frames of 1 KiB a sender may be allowed to queue for a receiver that does not move, before {@code send}
-     * must say no.
+     * Returns how many frames of 1 KiB a sender may queue for a stalled receiver before {@code send} must return false.
      *
      * @return more than the configured limits and all buffers below them
      */
@@ -262,9 +261,7 @@ public abstract class TransportContract {
         while (accepted < framesUntilFull() && send(a, slow.address, Frame.of(kilobyte))) {
             accepted++;
         }
-        assertThat(accepted)
-                .as("frames accepted for a receiver that does not move")
-                .isLessThan(framesUntilFull());
+        assertThat(accepted).as("frames accepted for a stalled receiver").isLessThan(framesUntilFull());
         stalled.countDown();
         Node after = new Node(slow.transport, slow.address, received);
         deliver(a, after, marked(2, 1_024));
@@ -302,7 +299,7 @@ public abstract class TransportContract {
         assertThat(blue.inbox.all()).noneMatch(frame -> number(frame) == 666);
     }
 
-    // ---- what the tests are made of
+    // ---- helpers
 
     /** A started transport and what it received. */
     private record Node(Transport transport, Address address, Inbox inbox) {}
@@ -410,7 +407,7 @@ public abstract class TransportContract {
             return wanted.stream().filter(frame -> !have.contains(frame)).toList();
         }
 
-        /** Waits a little for a frame; true if it is there. */
+        /** Waits a little for a frame; returns whether it has arrived. */
         synchronized boolean await(byte[] frame, long millisMax) throws InterruptedException {
             long end = System.nanoTime() + MILLISECONDS.toNanos(millisMax);
             int checked = 0;

@@ -118,7 +118,7 @@ final class ConvergencePhase {
                 : core.health().problem() + " " + core.view().recovery();
     }
 
-    /** The checks below count on the configured N. */
+    /** The checks below rely on the configured N. */
     private void restoreQuorum() {
         if (plan.profile().faults().kinds().contains(FaultKind.QUORUM)) {
             String any = cluster.ids().get(0);

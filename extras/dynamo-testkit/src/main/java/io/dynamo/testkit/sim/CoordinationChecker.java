@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks that a write is not executed twice without need (traps T31). A client or a node may retry a write at another
- * coordinator. That coordinator must be told so, and must read the key before it creates a version. Clients cannot see
- * a violation, because two versions of one write look like one to them.
+ * coordinator. That coordinator must learn that it is a retry, and must read the key before it creates a version.
+ * Clients cannot see a violation, because two versions of one write look like one to them.
  */
 final class CoordinationChecker {
 
@@ -30,8 +30,6 @@ final class CoordinationChecker {
     private final Predicate<String> mustLook;
 
     /**
-     * Creates a checker.
-     *
      * @param mustLook whether a node has other replicas to read and links to them
      */
     CoordinationChecker(Predicate<String> mustLook) {
@@ -49,7 +47,7 @@ final class CoordinationChecker {
         boolean canLook;
         boolean hasLooked;
         boolean hasExecuted;
-        boolean hasExecutedUntold;
+        boolean hasExecutedUnwarned;
 
         Asked(String node, String key, boolean isLate) {
             this.node = node;
@@ -61,7 +59,7 @@ final class CoordinationChecker {
     /** A forwarded request, to find the write that a response belongs to. */
     private record Forward(WriteId id, String node) {}
 
-    /** Notes that a node forwards a write to another. */
+    /** Records that a node forwards a write to another. */
     void forwarded(String from, String to, long requestId, CoordinatePutRequest request, String key) {
         // A request may be forwarded to several nodes, one after the other.
         forwards.put(
@@ -74,7 +72,7 @@ final class CoordinationChecker {
         }
     }
 
-    /** Notes the response. A node that refused does not count as an earlier coordinator. */
+    /** Records the response. A node that refused does not count as an earlier coordinator. */
     void answered(String from, String to, long requestId, CoordinatePutResponse response) {
         Forward forward = forwards.get(to + "/" + requestId + "/" + from);
         boolean isRefusal = response.failure() != Failure.NONE && response.outcome() == Outcome.NOT_APPLIED;
@@ -84,24 +82,24 @@ final class CoordinationChecker {
         }
     }
 
-    /** Notes that a client sends a write with its id, so the node expects an earlier attempt. */
+    /** Records that a client sends a write with its id, so the node expects an earlier attempt. */
     void repeated(String node, WriteId id, String key) {
         find(id, node, key).isWarned = true;
     }
 
-    /** Notes that a node reads a key from another replica. */
+    /** Records that a node reads a key from another replica. */
     void looked(String node, String key) {
         for (Asked asked : byNode.getOrDefault(node, List.of())) {
             asked.hasLooked |= asked.key.equals(key);
         }
     }
 
-    /** Notes a heartbeat: the node may have lost its links before. */
+    /** Records a heartbeat: the node may have lost its links before. */
     void heartbeat(String node) {
         byNode.getOrDefault(node, List.of()).forEach(asked -> asked.canLook = false);
     }
 
-    /** Notes that a node created a version of a write; returns the violation, or an empty text. */
+    /** Records that a node created a version of a write; returns the violation, or an empty text. */
     String executed(String node, WriteId id, String key) {
         List<Asked> all = byWrite.getOrDefault(id, List.of());
         boolean wasAsked = all.stream().anyMatch(asked -> asked.node.equals(node));
@@ -109,10 +107,10 @@ final class CoordinationChecker {
         // A node that received no request serves its own client, which sends the write id if it retries.
         executor.isWarned |= !wasAsked;
         executor.hasExecuted = true;
-        executor.hasExecutedUntold |= !executor.isWarned;
+        executor.hasExecutedUnwarned |= !executor.isWarned;
         boolean isWarned = wasAsked && !unwarned.contains(id + "/" + node);
         if (isWarned && !executor.hasLooked && executor.canLook && mustLook.test(node)) {
-            return node + " was told that write " + id
+            return node + " was warned that write " + id
                     + " may have been executed elsewhere, and executed it without reading first";
         }
         return byTwo(id);
@@ -121,12 +119,12 @@ final class CoordinationChecker {
     private String byTwo(WriteId id) {
         Asked earlier = null;
         for (Asked one : byWrite.getOrDefault(id, List.of())) {
-            if (earlier != null && one.hasExecutedUntold && (one.isLate || earlier.hasExecutedUntold)) {
-                return one.node + " executed write " + id + " without being told of " + earlier.node
+            if (earlier != null && one.hasExecutedUnwarned && (one.isLate || earlier.hasExecutedUnwarned)) {
+                return one.node + " executed write " + id + " without a warning about " + earlier.node
                         + ", which had been asked before and executed it, too";
             }
             // A node that refused at first and was asked again later knew of the earlier attempt.
-            earlier = one.hasExecuted && (earlier == null || one.hasExecutedUntold) ? one : earlier;
+            earlier = one.hasExecuted && (earlier == null || one.hasExecutedUnwarned) ? one : earlier;
         }
         return "";
     }

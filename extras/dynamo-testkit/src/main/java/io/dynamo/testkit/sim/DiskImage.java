@@ -51,7 +51,7 @@ final class DiskImage {
         }
     }
 
-    /** Returns the same changes, with a deletion for each present key of a range. */
+    /** Returns the same changes, with a deletion for each current key of a range. */
     WriteBatch withoutRanges(WriteBatch batch) {
         if (batch.changes().stream().allMatch(change -> change.end() == null)) {
             return batch;

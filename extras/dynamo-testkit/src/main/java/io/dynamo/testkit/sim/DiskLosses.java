@@ -47,13 +47,13 @@ final class DiskLosses {
         return isSynced && lost.size() + (lost.contains(id) ? 0 : 1) <= lostMax;
     }
 
-    /** Notes that a node has lost its disk for good. */
+    /** Records that a node has lost its disk for good. */
     void died(String id) {
         lost.add(id);
         history.wiped(id, cluster.now().toNanos());
     }
 
-    /** Notes that the copies of a dead node were made again. */
+    /** Records that the copies of a dead node were restored. */
     void replaced(String id) {
         lost.remove(id);
         history.restored(id, cluster.now().toNanos());
@@ -105,7 +105,7 @@ final class DiskLosses {
     }
 
     /**
-     * Tells whether all nodes are linked to this one. A node that was cut off or restarted has not heard the latest
+     * Returns whether all nodes are linked to this one. A node that was cut off or restarted has not heard the latest
      * state of its disk, and cannot detect the old copy. That case is documented and not checked.
      */
     private boolean isKnownToAll(String id) {
@@ -141,7 +141,7 @@ final class DiskLosses {
     }
 
     /**
-     * Tells whether a node has recovered from an old copy. It learns of the old copy from the other nodes, so it must
+     * Returns whether a node has recovered from an old copy. It learns of the old copy from the other nodes, so it must
      * be linked to all of them.
      */
     private boolean hasRecovered(NodeCore core) {

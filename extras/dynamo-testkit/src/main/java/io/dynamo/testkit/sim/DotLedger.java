@@ -48,8 +48,6 @@ final class DotLedger {
     }
 
     /**
-     * Creates a ledger.
-     *
      * @param latestWallMillis returns the time of the wall clock that is furthest ahead
      */
     DotLedger(CoordinationChecker coordinationChecker, LongSupplier latestWallMillis) {
@@ -144,8 +142,8 @@ final class DotLedger {
     }
 
     /**
-     * Notes that a fallback has delivered and deleted all hints of a key. If it then reaches no replica of the key, it
-     * may execute the same write again, to stay writeable (traps T31).
+     * Records that a fallback has delivered and deleted all hints of a key. If it then reaches no replica of the key,
+     * it may execute the same write again, to stay writeable (traps T31).
      */
     void handedOff(String node, String key, VersionSet set) {
         handedOff
@@ -168,7 +166,7 @@ final class DotLedger {
                 .values();
     }
 
-    /** Tells whether a dot is known: of a version, or of the repeat of a write, whether there was one or not. */
+    /** Returns whether a dot is known: of a version, or of the repeat of a write, whether there was one or not. */
     boolean knows(Dot dot) {
         return byDot.containsKey(dot)
                 || byWrite.keySet().stream().anyMatch(id -> Dot.ofRepeat(id).equals(dot));

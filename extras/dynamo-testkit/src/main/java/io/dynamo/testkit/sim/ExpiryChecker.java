@@ -39,7 +39,7 @@ final class ExpiryChecker {
         this.violated = violated;
     }
 
-    /** Notes that a client begins a write with a time to live. */
+    /** Records that a client begins a write with a time to live. */
     void begins(String key, int number, long lifetimeMillis) {
         long least = cluster.ids().stream().mapToLong(this::wallMillis).min().orElse(0);
         asked.put(number, new Asked(key, lifetimeMillis, least, jumps()));

@@ -27,8 +27,8 @@ public enum FaultKind {
     MAJORITY_RING,
     /** Some links of a node work in one direction only. */
     ONE_WAY,
-    /** The primary replicas of one key are cut off from all nodes, including each other. */
-    PRIMARIES_CUT,
+    /** The owners of one key are cut off from all nodes, including each other. */
+    OWNERS_CUT,
     /** The links of a node delay all frames for up to five seconds, then deliver them at once. */
     CLOG,
     /** Nodes are clogged one after the other, and released in another order. */
@@ -49,7 +49,7 @@ public enum FaultKind {
     WIPE,
     /** A node crashes and restarts with an old copy of its disk. */
     OLD_COPY,
-    /** A process stands still for up to five seconds, as in a long garbage collection. */
+    /** A process freezes for up to five seconds, as in a long garbage collection. */
     STALL,
     /** A new node joins. */
     JOIN,
@@ -61,7 +61,7 @@ public enum FaultKind {
     REPLACE,
     /** A node crashes and restarts at another address. */
     MOVE,
-    /** The present change of members is taken back. */
+    /** The current change of members is aborted. */
     ABORT,
     /** A store gets another N and W. */
     QUORUM,

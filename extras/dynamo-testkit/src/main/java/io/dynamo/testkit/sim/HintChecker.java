@@ -36,8 +36,6 @@ final class HintChecker {
     private final Map<String, Long> storedNanos = new TreeMap<>();
 
     /**
-     * Creates a checker.
-     *
      * @param forgotten returns the version-vector entries that a node has pruned from a key
      */
     HintChecker(
@@ -103,7 +101,7 @@ final class HintChecker {
         }
     }
 
-    /** Notes since when the present hint exists for each owner. */
+    /** Records since when the current hint exists for each owner. */
     private void keep(String fallback, String key, @Nullable Hint before, Hint after) {
         List<String> same = before != null && before.set().equals(after.set()) ? before.targets() : List.of();
         for (String target : after.targets()) {

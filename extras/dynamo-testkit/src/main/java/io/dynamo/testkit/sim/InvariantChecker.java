@@ -108,7 +108,7 @@ final class InvariantChecker {
         violations.add(what);
     }
 
-    /** Notes the context that a client passes with a write. */
+    /** Records the context that a client passes with a write. */
     void began(WriteEvent write, Context context) {
         if (context instanceof ContextTokens.Seen seen) {
             contexts.put(write.number(), seen.causal());
@@ -120,7 +120,7 @@ final class InvariantChecker {
         ids.put(write.number(), id);
     }
 
-    /** Notes that a client sends a write with its id. */
+    /** Records that a client sends a write with its id. */
     void asked(String node, WriteEvent write, WriteId id) {
         named(write, id);
         coordinationChecker.repeated(node, id, write.key());
@@ -203,7 +203,7 @@ final class InvariantChecker {
     int siblingsMax(String key, int ofEach) {
         int wipes =
                 cluster.ids().stream().mapToInt(id -> cluster.machine(id).wipes).sum();
-        // Each change of owners brings others that coordinate.
+        // Each change of owners brings new coordinators.
         int changes = (int) cluster.members().latest().number();
         return ofEach * (shape.n() + hints.lives(key) + wipes + changes * shape.n());
     }
@@ -229,7 +229,7 @@ final class InvariantChecker {
         ledger.enter(node, key, set);
     }
 
-    /** Notes that a client got the acknowledgement of its write. */
+    /** Records that a client got the acknowledgement of its write. */
     void acknowledged(WriteEvent write, WriteResult result) {
         List<String> owners = new ArrayList<>(result.acknowledged());
         owners.removeAll(result.hinted());
@@ -327,8 +327,8 @@ final class InvariantChecker {
     }
 
     /**
-     * Tells whether a record contains the version of a write, or has replaced it. A node that recovers from an old copy
-     * of its disk drops the versions that the write replaced, so comparing contexts does not work.
+     * Returns whether a record contains the version of a write, or has replaced it. A node that recovers from an old
+     * copy of its disk drops the versions that the write replaced, so comparing contexts does not work.
      */
     private boolean hasSeen(WriteEvent write, byte[] record) {
         CausalContext seen = DotLedger.setIn(record).context();
@@ -337,8 +337,8 @@ final class InvariantChecker {
     }
 
     /**
-     * Tells whether a record contains a version that has replaced a write. Its context may say nothing of that if all owners
-     * have recovered from old copies of their disks.
+     * Returns whether a record contains a version that has replaced a write. Its context may say nothing of that if all
+     * owners have recovered from old copies of their disks.
      */
     private boolean hasSuccessor(WriteEvent write, byte[] record) {
         return DotLedger.setIn(record).versions().stream()

@@ -27,7 +27,7 @@ final class LinkFaults {
     }
 
     /** Starts a fault around a node; the returned task ends it. */
-    Runnable strike(Fault fault, String id, List<String> primaries, SeededRandom random) {
+    Runnable strike(Fault fault, String id, List<String> owners, SeededRandom random) {
         return switch (fault.kind()) {
             case ISOLATE -> cut(between(List.of(id), all()));
             case HALVES, SPLIT -> cut(halves(shuffled(random)));
@@ -36,7 +36,7 @@ final class LinkFaults {
             case MAJORITY_RING ->
                 cut(all().size() < 4 ? bridge(id, shuffled(random)) : notNeighbours(shuffled(random)));
             case ONE_WAY -> cut(oneWay(id, random));
-            case PRIMARIES_CUT -> cut(between(primaries, all()));
+            case OWNERS_CUT -> cut(between(owners, all()));
             case CLOG -> clog(id, fault.lastsNanos());
             case SWIZZLE_CLOG -> swizzle(random, fault.lastsNanos());
             case SLOW_PEER -> slow(id, 2 + random.below(SLOWER_MAX - 1));

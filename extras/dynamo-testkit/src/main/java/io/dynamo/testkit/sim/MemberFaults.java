@@ -57,7 +57,7 @@ final class MemberFaults {
         }
     }
 
-    /** Gives a node another address when it crashes, but not several at once: then nobody would find them. */
+    /** Gives a node another address when it crashes, but not several at once: then no node could find them. */
     void move(String id, Runnable crash) {
         boolean isAlone = cluster.members().areAddressesKnown();
         crash.run();

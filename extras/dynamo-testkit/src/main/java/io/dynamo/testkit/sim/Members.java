@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Knows which nodes have left a simulated cluster, and who owns a key, from the latest state that any node uses. */
+/**
+ * Tracks which nodes have left a simulated cluster, and which nodes own a key, from the latest state that any node
+ * uses.
+ */
 final class Members {
 
     /** N, R and W of profiles in which N changes, as configured. */
@@ -35,7 +38,7 @@ final class Members {
         this.cluster = cluster;
     }
 
-    /** The members change from now on. */
+    /** Allows the members to change from now on. */
     void begin() {
         hasBegun = true;
     }
@@ -59,7 +62,7 @@ final class Members {
                 : core.membership().change(how);
     }
 
-    /** Returns whether all nodes know the present address of each. Until members change, the configuration has them. */
+    /** Returns whether all nodes know the current address of each. Until members change, the configuration has them. */
     boolean areAddressesKnown() {
         ClusterState state = latest();
         return state.number() > 0
@@ -81,7 +84,7 @@ final class Members {
         machine.member = new NodeSettings.Member(id, other, 1, "");
     }
 
-    /** Returns the settings with which a node starts now. They have the present addresses of the other nodes. */
+    /** Returns the settings with which a node starts now. They have the current addresses of the other nodes. */
     NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, SimulationProfile profile) {
         if (!starting.hasJoined) {
             List<NodeSettings.Member> members = configured.stream()
@@ -167,12 +170,12 @@ final class Members {
         return owners(state.readers(), store, key, n);
     }
 
-    /** Returns whether a node still is, or is to be, an owner of a key. */
+    /** Returns whether a node is a current or next owner of a key. */
     boolean isOwner(String id, StoredKey key) {
         return !hasBegun || isOwner(latest(), id, key);
     }
 
-    /** Returns whether a node is, or is to be, an owner of a key by the latest state or by its own one. */
+    /** Returns whether a node is a current or next owner of a key by the latest state or by its own one. */
     boolean mayOwn(String id, StoredKey key) {
         NodeCore core = cluster.core(id);
         return isOwner(id, key) || core != null && isOwner(core.membership().state(), id, key);
@@ -214,7 +217,7 @@ final class Members {
         return owners;
     }
 
-    /** Returns those of some nodes that were owners of a key for the node that read it. */
+    /** Returns the given nodes that were owners of a key for the node that read it. */
     List<String> answered(String coordinator, String name, int n, List<String> nodes) {
         NodeCore core = cluster.core(coordinator);
         return !hasBegun || core == null
@@ -223,8 +226,8 @@ final class Members {
     }
 
     /**
-     * Tells a write which owners have acknowledged it to its coordinator. While the key moves, both the present and the
-     * next owners must have a quorum, and those with fewer copies count.
+     * Records which owners have acknowledged a write to its coordinator. While the key moves, both the current and the
+     * next owners must have a quorum, and the group with fewer copies counts.
      */
     void acknowledge(WriteEvent write, String coordinator, int n, List<String> nodes) {
         NodeCore core = cluster.core(coordinator);
@@ -242,7 +245,7 @@ final class Members {
         write.acknowledgedBy(least.nodes(), least.of());
     }
 
-    /** Those of some nodes that are owners, and the number of all owners. */
+    /** The owners among some nodes, and the number of all owners. */
     private record Owning(List<String> nodes, int of) {
         int missing() {
             return of - nodes.size();

@@ -100,7 +100,7 @@ final class Nemesis {
             }
             case CLOCK_JUMP -> cluster.jumpClock(id, Duration.ofMillis(clockJump(random)));
             case CLOCK_STROBE -> strobe(id, random, fault.lastsNanos());
-            default -> after(fault.lastsNanos(), links.strike(fault, id, primaries(random), random));
+            default -> after(fault.lastsNanos(), links.strike(fault, id, owners(random), random));
         }
     }
 
@@ -164,8 +164,8 @@ final class Nemesis {
         }
     }
 
-    /** Returns the primary replicas of one of the workload's keys. */
-    private List<String> primaries(SeededRandom random) {
+    /** Returns the owners of one of the workload's keys. */
+    private List<String> owners(SeededRandom random) {
         List<String> names = new ArrayList<>(Simulation.keys(plan));
         if (names.isEmpty()) {
             return List.of();

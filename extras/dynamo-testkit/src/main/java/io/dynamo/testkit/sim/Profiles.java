@@ -13,7 +13,7 @@ final class Profiles {
             "swarm",
             "calm",
             "crashes",
-            "primaries-cut",
+            "owners-cut",
             "swizzle-clog",
             "rolling-restarts",
             "disks",
@@ -62,7 +62,7 @@ final class Profiles {
             case "swarm" -> drawn.swarm();
             case "calm" -> SimulationProfile.calm();
             case "crashes" -> drawn.directed(EnumSet.of(FaultKind.CRASH, FaultKind.POWER_CUT));
-            case "primaries-cut" -> drawn.directed(EnumSet.of(FaultKind.PRIMARIES_CUT, FaultKind.CRASH));
+            case "owners-cut" -> drawn.directed(EnumSet.of(FaultKind.OWNERS_CUT, FaultKind.CRASH));
             case "swizzle-clog" -> drawn.directed(EnumSet.of(FaultKind.SWIZZLE_CLOG, FaultKind.CLOG));
             case "rolling-restarts" -> drawn.directed(EnumSet.of(FaultKind.ROLLING_RESTART));
             case "disks" -> drawn.disks();
@@ -136,7 +136,7 @@ final class Profiles {
                 FaultKind.ISOLATE,
                 FaultKind.ONE_WAY,
                 FaultKind.CLOG,
-                FaultKind.PRIMARIES_CUT,
+                FaultKind.OWNERS_CUT,
                 FaultKind.SLOW_DISK));
         SimulationProfile.Shape drawn = base.shape();
         int nodes = 3 + purging.below(4);
@@ -171,13 +171,13 @@ final class Profiles {
     }
 
     /**
-     * Coordinators stand still, or lose their links, while other nodes forward writes to them. Few values are replaced or
+     * Coordinators freeze, or lose their links, while other nodes forward writes to them. A few values are replaced or
      * deleted again and again, so that a late copy of a write shows.
      */
     private SimulationProfile forwarded() {
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.STALL);
         if (random.happens(0.5)) {
-            kinds.addAll(EnumSet.of(FaultKind.ISOLATE, FaultKind.ONE_WAY, FaultKind.PRIMARIES_CUT, FaultKind.CLOG));
+            kinds.addAll(EnumSet.of(FaultKind.ISOLATE, FaultKind.ONE_WAY, FaultKind.OWNERS_CUT, FaultKind.CLOG));
         }
         int n = random.happens(0.7) ? 3 : 2;
         int clients = 1 + random.below(3);
@@ -316,7 +316,7 @@ final class Profiles {
         int n = 2 + random.below(2);
         int w = 1 + random.below(n);
         return directed(EnumSet.of(
-                        FaultKind.PRIMARIES_CUT,
+                        FaultKind.OWNERS_CUT,
                         FaultKind.CRASH,
                         FaultKind.ISOLATE,
                         FaultKind.ONE_WAY,
@@ -349,7 +349,7 @@ final class Profiles {
                 FaultKind.ISOLATE,
                 FaultKind.HALVES,
                 FaultKind.ONE_WAY,
-                FaultKind.PRIMARIES_CUT,
+                FaultKind.OWNERS_CUT,
                 FaultKind.CLOG,
                 FaultKind.PAUSE,
                 FaultKind.SLOW_DISK));

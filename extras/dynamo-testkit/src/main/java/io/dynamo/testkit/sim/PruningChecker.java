@@ -157,7 +157,7 @@ final class PruningChecker {
         return of(key, one -> one.node().equals(node));
     }
 
-    /** Returns the entries that any node has pruned from a key. Fallbacks with hints are not told of pruning. */
+    /** Returns the entries that any node has pruned from a key. Fallbacks with hints do not learn of pruning. */
     CausalContext ofAny(String key) {
         return of(key, one -> true);
     }

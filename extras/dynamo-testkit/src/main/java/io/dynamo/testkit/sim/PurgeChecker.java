@@ -132,8 +132,8 @@ final class PurgeChecker {
     }
 
     /**
-     * Tells whether a node has purged a record whose context covers this one. Where members change, a later owner may
-     * never have got a record that the earlier ones have purged.
+     * Returns whether a node has purged a record whose context covers this one. Where members change, a later owner may
+     * never have received a record that the earlier ones have purged.
      */
     boolean hasPurged(String node, String key, CausalContext context) {
         boolean mayBeLater = cluster.members().hasBegun();

@@ -79,7 +79,7 @@ final class ResponseDeadlines {
         }
     }
 
-    /** Tells whether a node ran all the time, without a crash or pause. */
+    /** Returns whether a node ran all the time, without a crash or pause. */
     private boolean wasRunning(String id, SimulatedMachine.@Nullable Run run, long sinceNanos) {
         return run != null && cluster.machine(id).run == run && run.runtime.pausedUntilNanos() < sinceNanos;
     }

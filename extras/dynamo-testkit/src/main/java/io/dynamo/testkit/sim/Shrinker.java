@@ -28,8 +28,7 @@ final class Shrinker {
      * The result of shrinking.
      *
      * @param plan the smallest failing plan found
-     * @param report the report of its run
-     * @param isMinimal false if the limit of runs was reached before
+     * @param isMinimal false if the limit of runs was reached first
      */
     record Shrunk(Plan plan, Simulation.Report report, boolean isMinimal) {}
 

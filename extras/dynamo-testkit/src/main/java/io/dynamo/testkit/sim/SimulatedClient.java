@@ -286,7 +286,10 @@ final class SimulatedClient {
             });
         }
 
-        /** Sends the write. A write id that the node refuses at the call, as its clock differs, is a refusal like others. */
+        /**
+         * Sends the write. A write id that the node refuses at the call, as its clock differs, is a refusal like any
+         * other.
+         */
         private CompletionStage<WriteResult> send(WriteEvent write, Known known, String id, Option... options) {
             return write.isDelete()
                     ? store(id).delete(operation.key(), known.context(), options)

@@ -58,7 +58,6 @@ public final class SimulatedCluster {
      * {@link Simulation#run(long, SimulationProfile)} adds faults, clients and checks.
      *
      * @param seed the seed of all random decisions
-     * @param profile the nodes, network and disks
      */
     public SimulatedCluster(long seed, SimulationProfile profile) {
         this.profile = profile;
@@ -92,7 +91,7 @@ public final class SimulatedCluster {
         return ids;
     }
 
-    /** Joins, departures, and the owners that follow from them. */
+    /** Returns the joins, departures, and the owners that follow from them. */
     Members members() {
         return memberChanges;
     }
@@ -104,7 +103,6 @@ public final class SimulatedCluster {
     /**
      * Returns a node.
      *
-     * @param id the node id
      * @return the node; null while it is down or still starting
      */
     public @Nullable DynamoNode node(String id) {
@@ -142,11 +140,7 @@ public final class SimulatedCluster {
         members.removeIf(one -> !ids.contains(one.id()));
     }
 
-    /**
-     * Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down.
-     *
-     * @param id the node id
-     */
+    /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
     public void crash(String id) {
         SimulatedMachine machine = machine(id);
         if (machine.run != null) {
@@ -155,11 +149,7 @@ public final class SimulatedCluster {
         }
     }
 
-    /**
-     * Cuts the power of a node and empties its disk. The node may already be down, and stays down.
-     *
-     * @param id the node id
-     */
+    /** Cuts the power of a node and empties its disk. The node may already be down, and stays down. */
     public void wipe(String id) {
         lose(id, VirtualDisk::wipe);
         machine(id).showsOlder = false;
@@ -179,11 +169,7 @@ public final class SimulatedCluster {
         machine(id).showsOlder = true;
     }
 
-    /**
-     * Copies the synced data of a node's disk, for {@link #putBackCopy}.
-     *
-     * @param id the node id
-     */
+    /** Copies the synced data of a node's disk, for {@link #putBackCopy}. */
     public void keepCopy(String id) {
         machine(id).disk.keepCopy();
     }
@@ -191,8 +177,6 @@ public final class SimulatedCluster {
     /**
      * Cuts the power of a node and replaces its disk by the older copy, if there is one. The storage engine cannot
      * detect this. The node may already be down, and stays down.
-     *
-     * @param id the node id
      */
     public void putBackCopy(String id) {
         lose(id, VirtualDisk::putBackCopy);
@@ -200,11 +184,7 @@ public final class SimulatedCluster {
         machine(id).showsOlder = true;
     }
 
-    /**
-     * Stops a node cleanly: pending requests end first. Does nothing if the node is down or still starting.
-     *
-     * @param id the node id
-     */
+    /** Stops a node cleanly: pending requests end first. Does nothing if the node is down or still starting. */
     public void stop(String id) {
         SimulatedMachine machine = machine(id);
         SimulatedMachine.Run run = machine.run;
@@ -223,23 +203,14 @@ public final class SimulatedCluster {
         machine.disk.syncAll();
     }
 
-    /**
-     * Starts a node with its present disk. Does nothing if the node is running, or was removed from the cluster.
-     *
-     * @param id the node id
-     */
+    /** Starts a node with its current disk. Does nothing if the node is running, or was removed from the cluster. */
     public void restart(String id) {
         if (machine(id).run == null && !memberChanges.isRemoved(id)) {
             start(machine(id));
         }
     }
 
-    /**
-     * Pauses a node, like a long garbage collection, while its clocks continue. Does nothing if the node is down.
-     *
-     * @param id the node id
-     * @param duration the length of the pause
-     */
+    /** Pauses a node, like a long garbage collection, while its clocks continue. Does nothing if the node is down. */
     public void pause(String id, Duration duration) {
         SimulatedMachine.Run run = machine(id).run;
         if (run != null) {
@@ -250,40 +221,23 @@ public final class SimulatedCluster {
     /**
      * Changes the wall clock of a node.
      *
-     * @param id the node id
      * @param by the change; negative for back
      */
     public void jumpClock(String id, Duration by) {
         machine(id).clock.jump(by.toMillis());
     }
 
-    /**
-     * Cuts a link in one direction: all frames are lost.
-     *
-     * @param from the id of the sender
-     * @param to the id of the receiver
-     */
+    /** Cuts a link in one direction: all frames are lost. */
     public void cut(String from, String to) {
         network.cut(machine(from).port(), machine(to).port());
     }
 
-    /**
-     * Restores a link after {@link #cut}.
-     *
-     * @param from the id of the sender
-     * @param to the id of the receiver
-     */
+    /** Restores a link after {@link #cut}. */
     public void mend(String from, String to) {
         network.mend(machine(from).port(), machine(to).port());
     }
 
-    /**
-     * Clogs a link in one direction: frames are delayed and then arrive all at once.
-     *
-     * @param from the id of the sender
-     * @param to the id of the receiver
-     * @param duration the delay
-     */
+    /** Clogs a link in one direction: frames are delayed and then arrive all at once. */
     public void clog(String from, String to, Duration duration) {
         network.clog(machine(from).port(), machine(to).port(), scheduler.nowNanos() + duration.toNanos());
     }
@@ -291,7 +245,6 @@ public final class SimulatedCluster {
     /**
      * Slows down all frames to and from a node.
      *
-     * @param id the node id
      * @param factor the factor for each delay; 1 is normal
      */
     public void slow(String id, int factor) {
@@ -302,7 +255,6 @@ public final class SimulatedCluster {
     /**
      * Slows down the disk of a node.
      *
-     * @param id the node id
      * @param factor the factor for each write; 1 is normal
      */
     public void slowDisk(String id, int factor) {
@@ -310,12 +262,7 @@ public final class SimulatedCluster {
         machine(id).disk.slow(factor);
     }
 
-    /**
-     * Fills the disk of a node or frees it. A full disk refuses every write.
-     *
-     * @param id the node id
-     * @param isFull whether the disk is full
-     */
+    /** Fills the disk of a node or frees it. A full disk refuses every write. */
     public void fillDisk(String id, boolean isFull) {
         machine(id).disk.full(isFull);
     }
@@ -323,18 +270,13 @@ public final class SimulatedCluster {
     /**
      * Schedules a task, such as the next request of a service under test.
      *
-     * @param delay the delay from now
      * @param task the task, which runs during {@link #run}, {@link #runUntil} or {@link #await}
      */
     public void after(Duration delay, Runnable task) {
         scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
     }
 
-    /**
-     * Cuts all links between a node and the others.
-     *
-     * @param id the node id
-     */
+    /** Cuts all links between a node and the others. */
     public void isolate(String id) {
         for (String other : machines.keySet()) {
             if (!other.equals(id)) {
@@ -368,11 +310,7 @@ public final class SimulatedCluster {
         ids().forEach(this::restart);
     }
 
-    /**
-     * Lets virtual time pass.
-     *
-     * @param duration the duration
-     */
+    /** Lets virtual time pass. */
     public void run(Duration duration) {
         scheduler.runTo(scheduler.nowNanos() + duration.toNanos());
     }
@@ -380,9 +318,7 @@ public final class SimulatedCluster {
     /**
      * Lets virtual time pass until a condition holds.
      *
-     * @param enough the condition
      * @param limit the maximum time to pass
-     * @return whether the condition holds
      */
     public boolean runUntil(BooleanSupplier enough, Duration limit) {
         return scheduler.runTo(scheduler.nowNanos() + limit.toNanos(), enough);
@@ -393,8 +329,6 @@ public final class SimulatedCluster {
      *
      * @param stage the result of the call
      * @param limit the maximum time to pass
-     * @param <T> the type of the result
-     * @return the result
      * @throws RuntimeException the failure of the call
      * @throws IllegalStateException if the call is not done within the limit
      */
@@ -428,11 +362,7 @@ public final class SimulatedCluster {
         return Duration.ofNanos(scheduler.nowNanos());
     }
 
-    /**
-     * Returns the number of events so far.
-     *
-     * @return the number of events
-     */
+    /** Returns the number of events so far. */
     public long events() {
         return scheduler.happened();
     }
@@ -446,12 +376,12 @@ public final class SimulatedCluster {
         return network.trace().hex();
     }
 
-    /** Shows an observer every frame that a node sends from now on. Replaces an earlier observer. */
+    /** Passes to an observer every frame that a node sends from now on. Replaces an earlier observer. */
     public void observeFrames(Consumer<Frame> observer) {
         network.tap((from, to, frame) -> observer.accept(frame));
     }
 
-    /** Tells whether a node is still paused, or a disk still has a backlog. */
+    /** Returns whether a node is still paused, or a disk still has a backlog. */
     boolean isAnyBusy() {
         return machines.values().stream().anyMatch(machine -> machine.isBusy(scheduler.nowNanos()));
     }
@@ -484,7 +414,7 @@ public final class SimulatedCluster {
         return network;
     }
 
-    /** Tells whether a node is recovering from an empty or old disk. */
+    /** Returns whether a node is recovering from an empty or old disk. */
     boolean isOnOlderDisk(String id) {
         NodeCore core = core(id);
         return machine(id).wipes > 0 && (core == null || core.view().recovery().isPresent());

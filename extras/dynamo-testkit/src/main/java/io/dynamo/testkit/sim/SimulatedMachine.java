@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with a disk and clocks, which survive restarts, and the present incarnation of its node. */
+/** A machine with a disk and clocks, which survive restarts, and the current incarnation of its node. */
 final class SimulatedMachine {
 
     private static final Duration RESTART = Duration.ofSeconds(1);
@@ -26,7 +26,7 @@ final class SimulatedMachine {
     final VirtualClock clock;
     // Internal errors that the node has reported.
     final List<String> brokenInvariants = new ArrayList<>();
-    // It was no first member, and joined the cluster.
+    // The node was not one of the first members, but joined later.
     boolean hasJoined;
     int runs;
     int wipes;

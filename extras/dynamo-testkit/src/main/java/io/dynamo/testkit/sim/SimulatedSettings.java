@@ -84,7 +84,7 @@ final class SimulatedSettings {
                         Duration.ofMillis(500),
                         shape.repairSample(),
                         purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE),
-                // A short back-off, so that a node that is suspected for ever differs from one with a long back-off.
+                // A short back-off, so that a node that is suspected forever differs from one with a long back-off.
                 new NodeSettings.Detector(Duration.ofMillis(800), Duration.ofSeconds(3)),
                 new NodeSettings.AntiEntropy(
                         Optional.of(profile.bounds().repairEvery()).filter(every -> !every.isZero()),

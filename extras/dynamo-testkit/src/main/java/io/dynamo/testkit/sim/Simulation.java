@@ -38,11 +38,9 @@ public final class Simulation {
     /**
      * The result of one seed.
      *
-     * @param seed the seed
      * @param violations the violated invariants, each text beginning with the name of the invariant; empty if the seed
      *     passed
      * @param hash the digest of all delivered frames and all results of clients
-     * @param events the number of events
      * @param healedNanos the virtual time at which the faults ended
      * @param timelines the history of the keys with violations
      */
@@ -62,8 +60,6 @@ public final class Simulation {
      * Simulates one seed with a predefined profile.
      *
      * @param seed the seed of all random decisions
-     * @param profile one of {@link #profiles}
-     * @return the result
      */
     public static Report run(long seed, String profile) {
         return run(seed, Profiles.named(profile, seed));
@@ -73,8 +69,6 @@ public final class Simulation {
      * Simulates one seed with a custom profile.
      *
      * @param seed the seed of all random decisions
-     * @param profile the cluster, its faults and its clients
-     * @return the result
      */
     public static Report run(long seed, SimulationProfile profile) {
         return run(Plan.draw(seed, profile));
@@ -122,7 +116,8 @@ public final class Simulation {
     }
 
     /**
-     * Tells whether the cluster must become ready. With a very bad network, all links may never be up at the same time.
+     * Returns whether the cluster must become ready. With a very bad network, all links may never be up at the same
+     * time.
      */
     private boolean isNetworkCalm() {
         return plan.profile().network().equals(SimulationProfile.calm().network());

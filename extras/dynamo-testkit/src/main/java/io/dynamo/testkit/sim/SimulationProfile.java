@@ -8,12 +8,6 @@ import java.util.Set;
 /**
  * Describes a simulated cluster, its faults and its clients.
  *
- * @param shape the nodes, replicas and quorums
- * @param network the delays and losses of frames
- * @param disk the delays and errors of disks
- * @param clocks the errors of clocks
- * @param faults the faults of nodes and links
- * @param workload the operations of clients
  * @param bounds the limits of the nodes, and their background work
  */
 public record SimulationProfile(
@@ -122,7 +116,6 @@ public record SimulationProfile(
     /**
      * The faults of nodes and links.
      *
-     * @param kinds the kinds of faults
      * @param gapMin the shortest time between the starts of two faults
      * @param gapMax the longest time between the starts of two faults
      */
@@ -143,7 +136,6 @@ public record SimulationProfile(
      *
      * @param clients the number of concurrent clients
      * @param operations the number of operations of all clients
-     * @param keys the number of keys
      * @param lastWriteWins the share of keys in the last-write-wins store
      * @param expiring the share of puts with a time to live, of 20 ms to 20 s
      * @param deletes the share of writes that are turned into deletes
@@ -169,7 +161,6 @@ public record SimulationProfile(
          * Returns a copy in which some values have a time to live.
          *
          * @param share the share of puts
-         * @return the changed copy
          */
         public Workload expiring(double share) {
             return new Workload(clients, operations, keys, lastWriteWins, share, deletes);
@@ -217,7 +208,6 @@ public record SimulationProfile(
          * Returns a copy with anti-entropy.
          *
          * @param every the pause between two comparisons of the same replicas
-         * @return the changed copy
          */
         public Bounds repairing(Duration every) {
             return new Bounds(siblingsMax, inFlightMax, every, promise, purgeEvery, pruneThreshold);
@@ -227,18 +217,12 @@ public record SimulationProfile(
          * Returns a copy in which tombstones are purged.
          *
          * @param every the interval between searches for old tombstones
-         * @return the changed copy
          */
         public Bounds purging(Duration every) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, every, pruneThreshold);
         }
 
-        /**
-         * Returns a copy with another durability.
-         *
-         * @param other the durability
-         * @return the changed copy
-         */
+        /** Returns a copy with another durability. */
         public Bounds promising(Promise other) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, other, purgeEvery, pruneThreshold);
         }
@@ -247,7 +231,6 @@ public record SimulationProfile(
          * Returns a copy in which version vectors are pruned. Requires purging.
          *
          * @param entries the number of entries of ended incarnations at which a version vector is pruned
-         * @return the changed copy
          */
         public Bounds pruning(int entries) {
             return new Bounds(siblingsMax, inFlightMax, repairEvery, promise, purgeEvery, entries);
@@ -270,11 +253,7 @@ public record SimulationProfile(
         }
     }
 
-    /**
-     * Returns a profile without faults: three nodes, N = 3, R = W = 2.
-     *
-     * @return the profile
-     */
+    /** Returns a profile without faults: three nodes, N = 3, R = W = 2. */
     public static SimulationProfile calm() {
         return new SimulationProfile(
                 new Shape(3, 3, 2, 2, 4, true, 0.1),
@@ -291,78 +270,42 @@ public record SimulationProfile(
      *
      * @param name one of {@link Simulation#profiles}
      * @param seed the seed from which it draws its numbers
-     * @return the profile
      */
     public static SimulationProfile named(String name, long seed) {
         return Profiles.named(name, seed);
     }
 
-    /**
-     * Returns a copy with another shape.
-     *
-     * @param other the nodes, replicas and quorums
-     * @return the changed copy
-     */
+    /** Returns a copy with another shape. */
     public SimulationProfile with(Shape other) {
         return new SimulationProfile(other, network, disk, clocks, faults, workload, bounds);
     }
 
-    /**
-     * Returns a copy with another network.
-     *
-     * @param other the delays and losses of frames
-     * @return the changed copy
-     */
+    /** Returns a copy with another network. */
     public SimulationProfile with(Network other) {
         return new SimulationProfile(shape, other, disk, clocks, faults, workload, bounds);
     }
 
-    /**
-     * Returns a copy with other disks.
-     *
-     * @param other the delays and errors of disks
-     * @return the changed copy
-     */
+    /** Returns a copy with other disks. */
     public SimulationProfile with(Disk other) {
         return new SimulationProfile(shape, network, other, clocks, faults, workload, bounds);
     }
 
-    /**
-     * Returns a copy with other clocks.
-     *
-     * @param other the errors of clocks
-     * @return the changed copy
-     */
+    /** Returns a copy with other clocks. */
     public SimulationProfile with(Clocks other) {
         return new SimulationProfile(shape, network, disk, other, faults, workload, bounds);
     }
 
-    /**
-     * Returns a copy with other faults.
-     *
-     * @param other the faults of nodes and links
-     * @return the changed copy
-     */
+    /** Returns a copy with other faults. */
     public SimulationProfile with(Faults other) {
         return new SimulationProfile(shape, network, disk, clocks, other, workload, bounds);
     }
 
-    /**
-     * Returns a copy with another workload.
-     *
-     * @param other the operations of clients
-     * @return the changed copy
-     */
+    /** Returns a copy with another workload. */
     public SimulationProfile with(Workload other) {
         return new SimulationProfile(shape, network, disk, clocks, faults, other, bounds);
     }
 
-    /**
-     * Returns a copy with other limits.
-     *
-     * @param other the limits of the nodes
-     * @return the changed copy
-     */
+    /** Returns a copy with other limits. */
     public SimulationProfile with(Bounds other) {
         return new SimulationProfile(shape, network, disk, clocks, faults, workload, other);
     }

@@ -12,8 +12,6 @@ final class VirtualClock {
     private int jumps;
 
     /**
-     * Creates the clocks.
-     *
      * @param offMillis the initial error of the wall clock
      * @param driftPpm how much both clocks run fast, in millionths; negative for slow
      */

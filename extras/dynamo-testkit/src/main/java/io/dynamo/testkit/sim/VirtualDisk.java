@@ -169,7 +169,7 @@ final class VirtualDisk {
         remembered = null;
     }
 
-    /** Tells whether anything was synced since {@link #remember}. */
+    /** Returns whether anything was synced since {@link #remember}. */
     boolean isLaterThanRemembered() {
         return remembered != null && truth == null && remembered.commits() < durable.commits();
     }
@@ -203,7 +203,7 @@ final class VirtualDisk {
         visible = other.durable.copy();
     }
 
-    /** Tells whether there is a copy that is older than the disk. */
+    /** Returns whether there is a copy that is older than the disk. */
     boolean hasOlderCopy() {
         return kept != null && truth == null && kept.commits() < durable.commits();
     }

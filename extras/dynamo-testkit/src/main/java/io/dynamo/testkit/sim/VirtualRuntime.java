@@ -22,11 +22,7 @@ final class VirtualRuntime implements NodeRuntime {
     private long pausedUntilNanos;
 
     /**
-     * Creates the runtime of an incarnation.
-     *
-     * @param scheduler the virtual time
      * @param name the node and its incarnation; each has its own random streams
-     * @param clock the clocks of the machine
      */
     VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
         this.scheduler = scheduler;

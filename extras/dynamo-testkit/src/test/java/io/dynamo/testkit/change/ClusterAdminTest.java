@@ -78,7 +78,7 @@ class ClusterAdminTest {
             assertThat(change)
                     .failsWithin(Duration.ofSeconds(5))
                     .withThrowableOfType(ExecutionException.class)
-                    .withMessageContaining("node a is closed; the change may go on");
+                    .withMessageContaining("node a is closed; the change may continue");
         }
     }
 
@@ -201,7 +201,7 @@ class ClusterAdminTest {
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withCauseInstanceOf(IllegalArgumentException.class)
-                    .withMessageContaining("no other one can join");
+                    .withMessageContaining("no more nodes can join");
         }
     }
 

@@ -122,7 +122,7 @@ class FullStorageTest {
                     .isInstanceOfSatisfying(
                             StorageFailedException.class,
                             refusal -> assertThat(refusal.outcome()).isEqualTo(Outcome.NOT_APPLIED))
-                    .hasMessageContaining("takes no writes");
+                    .hasMessageContaining("accepts no writes");
         }
     }
 
@@ -148,7 +148,7 @@ class FullStorageTest {
 
             assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none()))
                     .isInstanceOf(StorageFailedException.class)
-                    .hasMessageContaining("takes no writes");
+                    .hasMessageContaining("accepts no writes");
         }
     }
 }

@@ -130,7 +130,7 @@ class OneOfNTest {
                             .put("k", "v", Context.none(), Option.trace())
                             .trace()
                             .toString())
-                    .contains("is to sync it");
+                    .contains("must sync it");
         }
     }
 }

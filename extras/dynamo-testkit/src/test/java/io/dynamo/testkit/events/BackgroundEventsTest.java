@@ -60,7 +60,7 @@ class BackgroundEventsTest {
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(told(ClusterChanged.class))
-                    .extracting(change -> change.node() + " " + change.number() + " " + change.toldBy())
+                    .extracting(change -> change.node() + " " + change.number() + " " + change.learnedFrom())
                     .containsExactlyInAnyOrder("b 1 ", "a 1 b", "c 1 b");
         }
     }

@@ -27,7 +27,7 @@ final class MembershipBugs {
                             "DataDirectoryRegistry",
                             "table = before.merge(theirs);",
                             "for (Map.Entry<String, Entry> one : theirs.entries().entrySet()) {"
-                                    + " for (DirectoryId there : one.getValue().present()) {"
+                                    + " for (DirectoryId there : one.getValue().current()) {"
                                     + " table = table.with(one.getKey(), there); } }")
                     .breaks("I10")
                     .inProfile("returns")

@@ -30,8 +30,8 @@ final class PurgeBugs {
                             "ObsoleteEntries",
                             "EndedIncarnations.endedBefore(set.context(), nowMillis - policy.millis())",
                             "set.context()")
-                    .in("ObsoleteEntries", "actors.stream().noneMatch(present::drew)", "true")
-                    .in("StoredRecord", "present != null && present.drew(actor)", "false")
+                    .in("ObsoleteEntries", "actors.stream().noneMatch(current::drew)", "true")
+                    .in("StoredRecord", "current != null && current.drew(actor)", "false")
                     .in("StoredRecord", "own != null && rest.context().highest(own) == 0 ? null : own", "own")
                     .breaks("I9")
                     .inProfile("deletes")

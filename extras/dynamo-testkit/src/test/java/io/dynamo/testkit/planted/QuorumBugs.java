@@ -50,7 +50,7 @@ final class QuorumBugs {
             PlantedBug.named("read repair skips stale replicas")
                     .in(
                             "ReadRequest",
-                            "known == null || !call.isPrimary || known.merge(merged) == known",
+                            "known == null || !call.isOwner || known.merge(merged) == known",
                             "known == null || !known.isEmpty()")
                     .breaks("I4")
                     .inProfile("crashes")

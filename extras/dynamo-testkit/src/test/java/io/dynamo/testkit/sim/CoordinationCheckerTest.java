@@ -28,7 +28,7 @@ class CoordinationCheckerTest {
         ask("b", Attempt.FIRST);
         assertThat(coordinationChecker.executed("b", WRITE, "k"))
                 .startsWith("b executed write")
-                .contains("without being told of a");
+                .contains("without a warning about a");
     }
 
     @Test
@@ -79,7 +79,7 @@ class CoordinationCheckerTest {
         coordinationChecker.looked("b", "another");
         coordinationChecker.looked("a", "k");
         assertThat(coordinationChecker.executed("b", WRITE, "k"))
-                .startsWith("b was told that write")
+                .startsWith("b was warned that write")
                 .contains("without reading first");
     }
 

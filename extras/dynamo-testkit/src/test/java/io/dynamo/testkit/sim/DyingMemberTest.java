@@ -58,7 +58,7 @@ class DyingMemberTest extends GrowingCluster {
             change(leaving, state -> state.leave(leaving));
             change(leaving, state -> state.remove(dead));
             awaitSettled();
-            assertThat(cluster.members().latest().present()).hasSize(3).doesNotContain(dead, leaving);
+            assertThat(cluster.members().latest().currentIds()).hasSize(3).doesNotContain(dead, leaving);
             cluster.join();
             awaitSettled();
             cluster.join();
@@ -76,7 +76,7 @@ class DyingMemberTest extends GrowingCluster {
         cluster.run(SECOND.multipliedBy(3));
         List.of("c", "d").forEach(cluster::restart);
         cluster.run(SECOND.multipliedBy(10));
-        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c", "d");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c", "d");
     }
 
     /** A next owner copies a partition and dies. Meanwhile the change is aborted, and restarted after more writes. */
@@ -111,7 +111,7 @@ class DyingMemberTest extends GrowingCluster {
             assertThat(cluster.members().latest().phase()).isEqualTo(Phase.SWITCHING);
             change(anyOther(dead), state -> state.remove(dead));
             awaitSettled();
-            assertThat(cluster.members().latest().present()).hasSize(5).doesNotContain(dead);
+            assertThat(cluster.members().latest().currentIds()).hasSize(5).doesNotContain(dead);
         });
     }
 
@@ -130,7 +130,7 @@ class DyingMemberTest extends GrowingCluster {
         cluster.wipe("a");
         cluster.restart("a");
         awaitSettled();
-        assertThat(cluster.core("a").membership().state().present()).containsExactly("a", "b", "c");
+        assertThat(cluster.core("a").membership().state().currentIds()).containsExactly("a", "b", "c");
     }
 
     /** The first member serves alone until the others reach it, and then owns fewer partitions. */
@@ -179,7 +179,7 @@ class DyingMemberTest extends GrowingCluster {
         cluster.wipe("b");
         change("a", state -> state.remove("b"));
         awaitSettled();
-        assertThat(cluster.members().latest().present()).containsExactly("a");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a");
         assertHas("old");
     }
 
@@ -197,7 +197,9 @@ class DyingMemberTest extends GrowingCluster {
         write("new");
         dying.forEach(dead -> change("a", state -> state.remove(dead)));
         awaitSettled();
-        assertThat(cluster.members().latest().present()).doesNotContain(leaving).doesNotContainAnyElementsOf(dying);
+        assertThat(cluster.members().latest().currentIds())
+                .doesNotContain(leaving)
+                .doesNotContainAnyElementsOf(dying);
         assertHas("old");
         assertHas("new");
     }

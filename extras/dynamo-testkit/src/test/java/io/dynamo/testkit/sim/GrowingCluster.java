@@ -118,7 +118,7 @@ abstract class GrowingCluster {
     }
 
     String last() {
-        List<String> present = cluster.members().latest().present();
+        List<String> present = cluster.members().latest().currentIds();
         return present.get(present.size() - 1);
     }
 

@@ -189,7 +189,7 @@ class GrowingTest extends GrowingCluster {
         cluster.run(SECOND.dividedBy(2));
         change(anyOther(""), ClusterState::abort);
         awaitSettled();
-        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c", "d");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c", "d");
         assertThat(lists()).isEqualTo(before);
     }
 
@@ -211,7 +211,8 @@ class GrowingTest extends GrowingCluster {
         Duration delay = Duration.ofMillis(250);
         open(SimulationProfile.calm().with(new SimulationProfile.Network(0, 0, delay, delay, 0, false, 0, 0)));
         cluster.join();
-        assertThat(cluster.runUntil(() -> cluster.members().latest().present().size() == 4, SECOND.multipliedBy(3)))
+        assertThat(cluster.runUntil(
+                        () -> cluster.members().latest().currentIds().size() == 4, SECOND.multipliedBy(3)))
                 .isTrue();
     }
 
@@ -230,7 +231,7 @@ class GrowingTest extends GrowingCluster {
                         && cluster.now().compareTo(until) < 0
                         && MessageFrame.open(frame).message() instanceof ClusterStateMessage);
         awaitSettled();
-        assertThat(cluster.members().latest().present()).containsExactly("b", "c", "d");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("b", "c", "d");
     }
 
     @Test
@@ -242,7 +243,7 @@ class GrowingTest extends GrowingCluster {
             cluster.join();
             cluster.run(SECOND);
             leave(leaving);
-            assertThat(cluster.members().latest().present()).hasSize(6);
+            assertThat(cluster.members().latest().currentIds()).hasSize(6);
             leave(last());
         });
     }

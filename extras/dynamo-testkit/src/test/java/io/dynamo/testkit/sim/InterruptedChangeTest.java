@@ -47,7 +47,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.run(SECOND);
         change("b", state -> state.remove("a"));
 
-        assertThatThrownBy(() -> cluster.await(end, LIMIT)).hasMessageContaining("the change may go on");
+        assertThatThrownBy(() -> cluster.await(end, LIMIT)).hasMessageContaining("the change may continue");
     }
 
     /** Otherwise the vote would decide the next change, which may come weeks later. */
@@ -65,7 +65,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.run(SECOND.multipliedBy(10));
         awaitSettled();
 
-        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
         assertThatThrownBy(() -> cluster.await(end, LIMIT)).hasMessageContaining("may still take effect");
     }
 
@@ -110,7 +110,7 @@ class InterruptedChangeTest extends GrowingCluster {
 
         cluster.join();
         cluster.run(SECOND.multipliedBy(20));
-        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
     }
 
     /** The member may leave only if its successor takes over. */
@@ -131,7 +131,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.mendLinks();
         cluster.run(SECOND.multipliedBy(30));
 
-        assertThat(cluster.members().latest().present()).containsExactly("a", "b", "c");
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
         assertThat(end).isCompletedExceptionally();
     }
 }

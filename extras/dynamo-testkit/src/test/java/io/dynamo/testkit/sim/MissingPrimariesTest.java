@@ -40,7 +40,7 @@ class MissingPrimariesTest {
         assertThat(List.of(write.required(), write.acknowledged())).containsExactly(2, 0);
         assertThat(List.of(read.required(), read.acknowledged())).containsExactly(2, 1);
         assertThat(write)
-                .hasMessageStartingWith("put s/k with pw = 2 was not begun, as only 1 of its primaries can be reached");
+                .hasMessageStartingWith("put s/k with pw = 2 was not started, as only 1 of its owners can be reached");
         assertThat(read).hasMessageStartingWith("get s/k with pr = 2: 1 of 2 needed answers");
     }
 

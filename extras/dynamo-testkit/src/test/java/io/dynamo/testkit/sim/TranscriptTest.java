@@ -331,7 +331,7 @@ class TranscriptTest {
     }
 
     @Test
-    void allPrimariesDown() throws IOException {
+    void allOwnersDown() throws IOException {
         story.tell("All replicas of the key are down. The remaining nodes are fallbacks and store the write.");
         List.of(first, second, third).forEach(story.cluster::crash);
         story.cluster.run(Duration.ofSeconds(6));
