@@ -36,17 +36,17 @@ class EventQueueTest {
                     last.countDown();
                 }
             });
-            tell(sink, 0);
+            emit(sink, 0);
             await(begun);
 
             for (int i = 1; i <= EventQueue.WAITING_MAX + MORE; i++) {
-                tell(sink, i);
+                emit(sink, i);
             }
             assertThat(told).as("the listener still has its first event").hasSize(1);
             goOn.countDown();
             // Emit until an event is accepted: the listener's thread decides when there is room again.
             while (!last.await(1, TimeUnit.MILLISECONDS)) {
-                tell(sink, -1);
+                emit(sink, -1);
             }
 
             long lost = told.stream()
@@ -59,7 +59,7 @@ class EventQueueTest {
         }
     }
 
-    private static void tell(EventSink sink, int number) {
+    private static void emit(EventSink sink, int number) {
         sink.emit(RecoveryChanged.class, (node, at) -> new RecoveryChanged(node, at, number));
     }
 

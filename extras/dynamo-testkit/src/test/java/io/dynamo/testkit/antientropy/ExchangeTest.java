@@ -53,7 +53,7 @@ class ExchangeTest {
     /** Gives a node a record that the other one lacks. */
     private static void give(TestCluster cluster, String id, String key, VersionSet set) {
         String other = id.equals("a") ? "b" : "a";
-        cluster.tell(other, id, new PutReplicaRequest("notes", bytes(key), set, false));
+        cluster.inject(other, id, new PutReplicaRequest("notes", bytes(key), set, false));
     }
 
     private static ExchangeResult compare(TestCluster cluster, String id, int partition) {
@@ -278,7 +278,7 @@ class ExchangeTest {
     void fallback_comparesNothing() {
         try (TestCluster cluster = TestCluster.of(4, "anti-entropy.interval", "5s")) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", HintsTest.hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", HintsTest.hint(key, write(1, "one"), "c"));
             cluster.kill("c");
             cluster.time.run(LONG);
 

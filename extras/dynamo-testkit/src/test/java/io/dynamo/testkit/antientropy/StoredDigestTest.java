@@ -40,7 +40,7 @@ class StoredDigestTest {
     @Test
     void hint_hasNoDigest() {
         try (TestCluster cluster = TestCluster.of(4)) {
-            cluster.tell("a", "d", hint(cluster.keyNotOn("d", 3), write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(cluster.keyNotOn("d", 3), write(1, "one"), "c"));
             cluster.time.run(SOON);
 
             assertThat(cluster.engine("d").entries(KeySpace.MERKLE)).isEmpty();

@@ -72,7 +72,7 @@ class LimitsTest {
             String key = cluster.keyNotOn("d", 3);
             VersionSet large = write(1, "1").merge(write(2, "2".repeat(5_000))).merge(write(3, "3"));
             cluster.kill("b", "c");
-            cluster.tell("a", "d", hint(key, large, "c"));
+            cluster.inject("a", "d", hint(key, large, "c"));
             assertThat(cluster.hints("d").count()).isEqualTo(1);
 
             cluster.start("c");

@@ -70,7 +70,7 @@ class BackgroundEventsTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
             cluster.kill("c");
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
             cluster.node("d").listen(told::add);
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             cluster.start("c");

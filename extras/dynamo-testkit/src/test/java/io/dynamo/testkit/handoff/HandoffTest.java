@@ -29,7 +29,7 @@ class HandoffTest {
     private static String held(TestCluster cluster, String... targets) {
         String key = cluster.keyNotOn("d", 3);
         cluster.kill(targets);
-        cluster.tell("a", "d", hint(key, write(1, "one"), targets));
+        cluster.inject("a", "d", hint(key, write(1, "one"), targets));
         assertThat(cluster.hints("d").count()).isEqualTo(1);
         return key;
     }
@@ -153,7 +153,7 @@ class HandoffTest {
                     message.is(PutReplicaRequest.class) && message.to().equals("c"));
             cluster.start("c");
             cluster.link();
-            cluster.tell("a", "d", hint(key, write(2, "two"), "c"));
+            cluster.inject("a", "d", hint(key, write(2, "two"), "c"));
 
             cluster.network.deliverHeld(1);
             cluster.time.run(Duration.ofMillis(5));
@@ -214,7 +214,7 @@ class HandoffTest {
             List<String> keys = new ArrayList<>(List.of(key));
             for (int i = 2; i <= 12; i++) {
                 keys.add(cluster.keyNotOn("d", 3, "more" + i));
-                cluster.tell("a", "d", hint(keys.get(i - 1), write(i, "x".repeat(1_000)), "c"));
+                cluster.inject("a", "d", hint(keys.get(i - 1), write(i, "x".repeat(1_000)), "c"));
             }
             cluster.start("c");
             cluster.link();
@@ -233,7 +233,7 @@ class HandoffTest {
             held(cluster, "c");
             for (int i = 2; i <= 12; i++) {
                 String key = cluster.keyNotOn("d", 3, "more" + i);
-                cluster.tell("a", "d", hint(key, write(i, "x".repeat(1_000)), "c"));
+                cluster.inject("a", "d", hint(key, write(i, "x".repeat(1_000)), "c"));
             }
             cluster.start("c");
             cluster.link();
@@ -254,7 +254,7 @@ class HandoffTest {
         try (TestCluster cluster = TestCluster.of(4, "cluster.partitions", "4")) {
             String key = held(cluster, "c");
             for (int i = 2; i <= 1_000; i++) {
-                cluster.tell("a", "d", hint(cluster.keyNotOn("d", 3, "more" + i + "-"), write(i, "x"), "c"));
+                cluster.inject("a", "d", hint(cluster.keyNotOn("d", 3, "more" + i + "-"), write(i, "x"), "c"));
             }
             assertThat(cluster.hints("d").count()).isEqualTo(1_000);
             cluster.network.refuse(message ->

@@ -58,7 +58,7 @@ public class HintsTest {
             String key = cluster.keyNotOn("d", 3);
             cluster.engine("d").holdsWrites = true;
 
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
 
             assertThat(cluster.network.sent(PutReplicaResponse.class)).isEmpty();
             cluster.engine("d").releaseWrites();
@@ -76,9 +76,9 @@ public class HintsTest {
     void readOfAFallback_findsTheHint() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
 
-            cluster.tell("a", "d", new GetReplicaRequest("notes", bytes(key)));
+            cluster.inject("a", "d", new GetReplicaRequest("notes", bytes(key)));
 
             assertThat(cluster.network.sent(GetReplicaResponse.class))
                     .extracting(sent -> ((GetReplicaResponse) sent.message()).set())
@@ -91,10 +91,10 @@ public class HintsTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
 
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c"));
-            cluster.tell("a", "d", hint(key, write(2, "two"), "b", "c"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(key, write(2, "two"), "b", "c"));
             long before = cluster.hints("d").bytes();
-            cluster.tell("a", "d", hint(key, write(2, "two"), "c"));
+            cluster.inject("a", "d", hint(key, write(2, "two"), "c"));
 
             assertThat(cluster.hints("d").count()).isEqualTo(1);
             assertThat(cluster.hints("d").byTarget()).containsOnlyKeys("b", "c");
@@ -108,12 +108,12 @@ public class HintsTest {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
 
-            cluster.tell("a", "d", hint(key, write(1, "one")));
+            cluster.inject("a", "d", hint(key, write(1, "one")));
 
             assertThat(rejection(cluster).reason()).isEqualTo(Rejection.Reason.OTHER_PLACEMENT);
-            cluster.tell("a", "b", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "b", hint(key, write(1, "one"), "c"));
             assertThat(cluster.network.sent(Rejection.class)).hasSize(2);
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c", "d"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c", "d"));
             assertThat(cluster.network.sent(Rejection.class))
                     .as("d is no owner")
                     .hasSize(3);
@@ -129,10 +129,10 @@ public class HintsTest {
     void atTheCap_aHintIsRefused_andNothingIsDropped() {
         try (TestCluster cluster = TestCluster.of(4, "hints.bytes", "250B")) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", hint(key, write(1, "x".repeat(100)), "c"));
+            cluster.inject("a", "d", hint(key, write(1, "x".repeat(100)), "c"));
             assertThat(cluster.network.sent(PutReplicaResponse.class)).hasSize(1);
 
-            cluster.tell("a", "d", hint(key, write(2, "y".repeat(100)), "c"));
+            cluster.inject("a", "d", hint(key, write(2, "y".repeat(100)), "c"));
 
             assertThat(cluster.network.sent(PutReplicaResponse.class)).hasSize(1);
             assertThat(cluster.network.sent(Rejection.class))
@@ -153,7 +153,7 @@ public class HintsTest {
     @Test
     void hintLimitOfZero_refusesAllHints() {
         try (TestCluster cluster = TestCluster.of(4, "hints.bytes", "0B")) {
-            cluster.tell("a", "d", hint(cluster.keyNotOn("d", 3), write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(cluster.keyNotOn("d", 3), write(1, "one"), "c"));
 
             assertThat(rejection(cluster).reason()).isEqualTo(Rejection.Reason.HINTS_FULL);
         }
@@ -163,12 +163,12 @@ public class HintsTest {
     void failedCommit_freesItsSpace_andIsNotAcknowledged() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String key = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", hint(key, write(1, "one"), "c"));
+            cluster.inject("a", "d", hint(key, write(1, "one"), "c"));
             Object before = cluster.hints("d");
             cluster.engine("d").failsWrites = true;
 
-            cluster.tell("a", "d", hint(key, write(2, "two"), "b"));
-            cluster.tell("a", "d", hint(cluster.keyNextTo(key), write(3, "three"), "b"));
+            cluster.inject("a", "d", hint(key, write(2, "two"), "b"));
+            cluster.inject("a", "d", hint(cluster.keyNextTo(key), write(3, "three"), "b"));
 
             assertThat(cluster.network.sent(PutReplicaResponse.class)).hasSize(1);
             assertThat(cluster.hints("d").bytes()).isEqualTo(onDisk(cluster));
@@ -185,8 +185,8 @@ public class HintsTest {
     void hintsOfAnEarlierIncarnation_areCountedAgain() {
         try (TestCluster cluster = TestCluster.of(4)) {
             String first = cluster.keyNotOn("d", 3);
-            cluster.tell("a", "d", hint(first, write(1, "one"), "b", "c"));
-            cluster.tell("a", "d", hint(cluster.keyNextTo(first), write(2, "two"), "c"));
+            cluster.inject("a", "d", hint(first, write(1, "one"), "b", "c"));
+            cluster.inject("a", "d", hint(cluster.keyNextTo(first), write(2, "two"), "c"));
             Object before = cluster.hints("d");
 
             cluster.restart("d");
@@ -212,7 +212,7 @@ public class HintsTest {
                             failure -> {});
             cluster.restart("d");
 
-            cluster.tell("a", "d", new GetReplicaRequest("notes", bytes(key)));
+            cluster.inject("a", "d", new GetReplicaRequest("notes", bytes(key)));
 
             assertThat(cluster.hints("d").damaged()).isEqualTo(1);
             assertThat(cluster.network.sent(GetReplicaResponse.class)).isEmpty();

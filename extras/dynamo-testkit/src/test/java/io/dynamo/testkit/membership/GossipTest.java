@@ -272,8 +272,8 @@ class GossipTest {
             comeOn(cluster, "a", new TestEngine());
             comeOn(cluster, "c", new TestEngine());
             cluster.time.run(TestCluster.SECOND);
-            tell(cluster, "b", "a", before);
-            tell(cluster, "b", "c", before);
+            sendTable(cluster, "b", "a", before);
+            sendTable(cluster, "b", "c", before);
             cluster.time.run(Duration.ofSeconds(4));
             cluster.network.lose(message -> message.is(GossipMessage.class));
             cluster.network.forget();
@@ -338,7 +338,7 @@ class GossipTest {
             byte[] strange = stored(other.engine("c"));
             byte[] damaged = strange.clone();
             damaged[damaged.length - 1] ^= 1;
-            tell(cluster, "c", "b", damaged);
+            sendTable(cluster, "c", "b", damaged);
             // The sender does not know b's session, which only linked members know.
             Envelope forged = new Envelope("c", new DirectoryTableMessage(strange, true));
             cluster.network.repeat(new Sent("c", "b", forged));
@@ -346,7 +346,7 @@ class GossipTest {
 
             assertThat(cluster.core("b").membership().table()).isEqualTo(before);
             assertThat(cluster.node("b").health().live()).isTrue();
-            tell(cluster, "c", "b", strange);
+            sendTable(cluster, "c", "b", strange);
             assertThat(cluster.core("b").membership().table())
                     .as("it would be taken if nothing were wrong with it")
                     .isNotEqualTo(before);
@@ -463,7 +463,7 @@ class GossipTest {
                 .orElseThrow();
     }
 
-    private static void tell(TestCluster cluster, String from, String to, byte[] table) {
-        cluster.tell(from, to, new DirectoryTableMessage(table, true));
+    private static void sendTable(TestCluster cluster, String from, String to, byte[] table) {
+        cluster.inject(from, to, new DirectoryTableMessage(table, true));
     }
 }

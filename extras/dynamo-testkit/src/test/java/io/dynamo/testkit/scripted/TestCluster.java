@@ -191,13 +191,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Sends a request that no node would send by itself. */
-    public void tell(String from, String to, Message.Request request) {
+    public void inject(String from, String to, Message.Request request) {
         link(from, to).send(1, 1_000_000, request);
         time.run(Duration.ofMillis(2));
     }
 
     /** Sends a notice that no node would send by itself. */
-    public void tell(String from, String to, Message.Notice notice) {
+    public void inject(String from, String to, Message.Notice notice) {
         link(from, to).send(notice);
         time.run(Duration.ofMillis(2));
     }

@@ -62,7 +62,7 @@ class DeleteTest {
         for (String id : owners) {
             contents.add(id + ": " + (onDisk(id).isEmpty() ? "nothing" : Transcript.describe(onDisk(id))));
         }
-        story.tell("On the disks of its replicas: " + String.join(", ", contents) + ".");
+        story.narrate("On the disks of its replicas: " + String.join(", ", contents) + ".");
     }
 
     private static boolean isStep(Message message, Step step) {
@@ -73,7 +73,7 @@ class DeleteTest {
     void tombstone_isPurged() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(second, KEY, seen);
-        story.tell("The tombstone is old enough after a few seconds. " + first
+        story.narrate("The tombstone is old enough after a few seconds. " + first
                 + ", first in the preference list, starts the purge.");
         story.cluster.run(LONG_ENOUGH);
         disks();
@@ -85,14 +85,14 @@ class DeleteTest {
     @Test
     void crashedOwner_blocksPurge_andResurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(third + " crashes with the book on its disk, and the book is deleted.");
+        story.narrate(third + " crashes with the book on its disk, and the book is deleted.");
         story.cluster.crash(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.delete(first, KEY, seen);
-        story.tell("Ten times the minimum age passes, but the tombstone is not purged.");
+        story.narrate("Ten times the minimum age passes, but the tombstone is not purged.");
         story.silently(() -> story.cluster.run(Duration.ofMinutes(2)));
         disks();
-        story.tell(third + " comes back and gets the missed delete. Now the tombstone is purged.");
+        story.narrate(third + " comes back and gets the missed delete. Now the tombstone is purged.");
         story.cluster.restart(third);
         story.cluster.settle();
         story.cluster.run(LONG_ENOUGH);
@@ -105,15 +105,15 @@ class DeleteTest {
     @Test
     void ownerDownLongerThanAnyGracePeriod_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(third + " is cut off, and the book is deleted.");
+        story.narrate(third + " is cut off, and the book is deleted.");
         story.cluster.isolate(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.delete(first, KEY, seen);
-        story.tell("All clocks jump ahead by a year.");
+        story.narrate("All clocks jump ahead by a year.");
         story.cluster.ids().forEach(id -> story.cluster.jumpClock(id, Duration.ofDays(400)));
         story.silently(() -> story.cluster.run(Duration.ofMinutes(5)));
         disks();
-        story.tell("The links work again.");
+        story.narrate("The links work again.");
         story.cluster.mendLinks();
         story.silently(() -> story.cluster.run(Duration.ofSeconds(60)));
         disks();
@@ -125,7 +125,7 @@ class DeleteTest {
     @Test
     void tombstoneOfAFallback_doesNotDeleteANewerWrite() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(third + " is down when the book is deleted: " + fallback + " stores a hint.");
+        story.narrate(third + " is down when the book is deleted: " + fallback + " stores a hint.");
         story.cluster.crash(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.delete(first, KEY, seen, Option.w(3));
@@ -136,14 +136,14 @@ class DeleteTest {
             }
             return false;
         });
-        story.tell(third + " comes back and gets the hint. Then the tombstone is purged.");
+        story.narrate(third + " comes back and gets the hint. Then the tombstone is purged.");
         story.cluster.restart(third);
         story.cluster.settle();
         story.cluster.run(LONG_ENOUGH);
         disks();
-        story.tell("The cart is filled again.");
+        story.narrate("The cart is filled again.");
         story.put(first, KEY, "pen", Context.none(), Option.w(3));
-        story.tell("The old delete arrives again, as a forged frame. It does not delete the new value.");
+        story.narrate("The old delete arrives again, as a forged frame. It does not delete the new value.");
         assertThat(kept).isNotEmpty();
         story.forge(fallback, third, kept.get(0));
         story.get(third, KEY, Option.r(1));
@@ -153,7 +153,7 @@ class DeleteTest {
 
     @Test
     void pendingHint_ofAnyAge_blocksPurge() throws IOException {
-        story.tell(third + " is down when the book is put: " + fallback + " stores a hint, and crashes, too.");
+        story.narrate(third + " is down when the book is put: " + fallback + " stores a hint, and crashes, too.");
         story.cluster.crash(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
@@ -161,11 +161,11 @@ class DeleteTest {
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.cluster.restart(third);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
-        story.tell(third + " is back, and the book is deleted on all replicas.");
+        story.narrate(third + " is back, and the book is deleted on all replicas.");
         story.delete(first, KEY, seen, Option.w(3));
         story.silently(() -> story.cluster.run(Duration.ofMinutes(2)));
         disks();
-        story.tell(fallback
+        story.narrate(fallback
                 + " comes back and delivers the hint, which the newer delete covers. Then the tombstone is purged.");
         story.cluster.restart(fallback);
         story.cluster.settle();
@@ -180,14 +180,14 @@ class DeleteTest {
     void ownerThatMissedThePurge_resurrectsNothingByAntiEntropy() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.delete(first, KEY, seen, Option.w(3));
-        story.tell("The request to purge does not reach " + third + ".");
+        story.narrate("The request to purge does not reach " + third + ".");
         story.lose((route, message) -> isStep(message, Step.COMMIT) && route.endsWith(third));
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.lose((route, message) -> false);
         story.compare(third, KEY);
         disks();
-        story.tell("The next comparison finds no difference.");
+        story.narrate("The next comparison finds no difference.");
         story.compare(third, KEY);
         owners.forEach(id -> assertThat(onDisk(id).isEmpty()).isTrue());
         isAsWritten("purge-and-a-comparison");
@@ -196,13 +196,13 @@ class DeleteTest {
     @Test
     void directoryRestoredAfterThePurge_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(
+        story.narrate(
                 "The data directory of " + third + " is copied. Then the book is deleted, and the tombstone purged.");
         story.cluster.keepCopy(third);
         story.delete(second, KEY, seen, Option.w(3));
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
         disks();
-        story.tell(third + " crashes and restarts on the copy, which contains the book and no sign of its age.");
+        story.narrate(third + " crashes and restarts on the copy, which contains the book and no sign of its age.");
         story.cluster.putBackCopy(third);
         disks();
         story.lose((route, message) -> message instanceof CompareTreesRequest);
@@ -212,10 +212,10 @@ class DeleteTest {
             story.cluster.run(Duration.ofSeconds(1));
         });
         story.lacks(third);
-        story.tell("The others know of a purge that the copy lacks. So it is old, and the book is deleted from it.");
+        story.narrate("The others know of a purge that the copy lacks. So it is old, and the book is deleted from it.");
         disks();
         story.get(first, KEY, Option.askAll());
-        story.tell("It compares its partitions with all other replicas, and answers reads again.");
+        story.narrate("It compares its partitions with all other replicas, and answers reads again.");
         story.lose((route, message) -> false);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(20)));
         story.lacks(third);
@@ -242,29 +242,29 @@ class DeleteTest {
         for (String id : story.cluster.ids()) {
             contents.add(id + ": " + (onDisk(id).isEmpty() ? "nothing" : Transcript.describe(onDisk(id))));
         }
-        story.tell("On the disks: " + String.join(", ", contents) + ".");
+        story.narrate("On the disks: " + String.join(", ", contents) + ".");
     }
 
     @Test
     void partitionThatMovesAwayAndBack_resurrectsNothing() throws IOException {
         List<String> three = List.of(fallback, first, second);
-        story.tell("At first " + third + " is not a member: the three others are the replicas of cart.");
+        story.narrate("At first " + third + " is not a member: the three others are the replicas of cart.");
         restartWith(three);
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(fallback + " is down when the book is deleted.");
+        story.narrate(fallback + " is down when the book is deleted.");
         story.cluster.crash(fallback);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.delete(first, KEY, seen);
-        story.tell(third + " becomes a member and replaces " + fallback
+        story.narrate(third + " becomes a member and replaces " + fallback
                 + " as a replica of cart. The new replica is empty.");
         restartWith(story.cluster.ids());
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
         disksOfAll();
-        story.tell("It gets the missing versions. The old version on " + fallback + " delays the purge.");
+        story.narrate("It gets the missing versions. The old version on " + fallback + " delays the purge.");
         story.compare(third, KEY);
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
         disksOfAll();
-        story.tell(third + " leaves, and the partition moves back.");
+        story.narrate(third + " leaves, and the partition moves back.");
         restartWith(three);
         story.compare(fallback, KEY);
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
@@ -277,13 +277,13 @@ class DeleteTest {
     @Test
     void memberRejoiningOnItsOldDisk_resurrectsNothing() throws IOException {
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
-        story.tell(third + " leaves with the book on its disk; " + fallback + " replaces it as a replica.");
+        story.narrate(third + " leaves with the book on its disk; " + fallback + " replaces it as a replica.");
         restartWith(List.of(fallback, first, second));
         story.compare(fallback, KEY);
         story.delete(first, KEY, seen, Option.w(3));
         story.silently(() -> story.cluster.run(LONG_ENOUGH));
         disksOfAll();
-        story.tell(third + " joins again with its old disk.");
+        story.narrate(third + " joins again with its old disk.");
         restartWith(story.cluster.ids());
         disksOfAll();
         story.silently(() -> story.cluster.run(LONG_ENOUGH));

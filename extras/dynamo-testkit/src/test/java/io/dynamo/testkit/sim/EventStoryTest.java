@@ -41,14 +41,14 @@ class EventStoryTest {
         String victim = story.owners(KEY).get(2);
         story.cluster.ids().forEach(this::listen);
 
-        tell("A put while all nodes are up");
+        narrate("A put while all nodes are up");
         Context seen = story.put(coordinator, KEY, "book", Context.none());
-        tell(victim + " crashes");
+        narrate(victim + " crashes");
         story.cluster.crash(victim);
         story.cluster.run(Duration.ofSeconds(6));
-        tell("A put while " + victim + " is down");
+        narrate("A put while " + victim + " is down");
         story.put(coordinator, KEY, "book+pen", seen, Option.w(3));
-        tell(victim + " restarts");
+        narrate(victim + " restarts");
         story.cluster.restart(victim);
         // The node emits events from its start, long before it is ready.
         assertThat(story.cluster.runUntil(() -> story.cluster.node(victim) != null, Duration.ofSeconds(1)))
@@ -69,7 +69,7 @@ class EventStoryTest {
         story.quiet();
     }
 
-    private void tell(String line) {
+    private void narrate(String line) {
         tellViews();
         text.append("# ").append(line).append('\n');
     }

@@ -91,7 +91,7 @@ final class Transcript {
     }
 
     /** Adds a line of narration. */
-    Transcript tell(String line) {
+    Transcript narrate(String line) {
         text.append("# ").append(line).append('\n');
         return this;
     }

@@ -308,7 +308,7 @@ class PurgeTest {
             // The same record becomes a hint for b again, and is not handed off.
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.from().equals("d"));
-            cluster.tell(
+            cluster.inject(
                     "a",
                     "d",
                     new PutReplicaRequest(

@@ -191,7 +191,7 @@ class VectorPruningTest {
             runs(cluster, first, key, 5);
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.from().equals("d"));
-            cluster.tell(
+            cluster.inject(
                     first,
                     "d",
                     new PutReplicaRequest(
