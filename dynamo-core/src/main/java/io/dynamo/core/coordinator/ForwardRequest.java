@@ -208,7 +208,9 @@ final class ForwardRequest extends CoordinatedRequest {
                 requests.wakeBy(wakeNanos);
                 return;
             }
-            refusedBy(from, rejection.reason() + " " + rejection.detail());
+            // The network may have delivered another copy of the frame to the incarnation that has ended.
+mayBeMinted |= rejection.reason() == Rejection.Reason.STALE_SESSION;
+refusedBy(from, rejection.reason() + " " + rejection.detail());
             if (rejection.reason() == Rejection.Reason.OVERLOADED) {
                 refuse(new OverloadedException(from.id() + ": " + rejection.detail(), OperationLimit.RETRY_AFTER));
             } else {

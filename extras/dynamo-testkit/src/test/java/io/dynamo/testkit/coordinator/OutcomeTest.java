@@ -1,5 +1,8 @@
 package io.dynamo.testkit.coordinator;
 
+import io.dynamo.api.WriteResult;
+import io.dynamo.testkit.scripted.TestNetwork;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -238,6 +241,23 @@ class OutcomeTest {
 
             engine.releaseWrites();
             assertThat(store.get("k").value()).as("it went on").contains("one");
+        }
+    }
+
+    @Test
+    void forwardedPut_whoseCopyIsRejectedByTheRestartedCoordinator_mayHaveBeenApplied() { try (TestCluster cluster = TestCluster.of(4)) { String key = cluster.keyNotOn("d", 3); cluster.network.lose(message -> message.is(CoordinatePutResponse.class)); CompletableFuture<WriteResult> put = cluster.text("d").async().put(key, "one", Context.none(), Option.timeout(Duration.ofSeconds(8))).toCompletableFuture();
+            cluster.time.run(Duration.ofMillis(5));
+            TestNetwork.Sent forwarded = cluster.network.sent(CoordinatePutRequest.class).get(0);
+
+            cluster.kill(forwarded.to());
+            cluster.start(forwarded.to());
+            cluster.network.heal();
+            cluster.network.repeat(forwarded);
+            cluster.time.runUntil(put::isDone, Duration.ofSeconds(9));
+
+            assertThat(cluster.network.sent(CoordinatePutRequest.class).get(1).message())
+                    .as("the next coordinator learns that the write may exist")
+                    .isInstanceOfSatisfying(CoordinatePutRequest.class, next -> assertThat(next.write().isRetry()).isTrue());
         }
     }
 }
