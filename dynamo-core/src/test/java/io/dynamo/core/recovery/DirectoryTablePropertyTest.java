@@ -105,8 +105,9 @@ class DirectoryTablePropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void tables_agreeWithTheModel() {
-        Cases.check(10_000, random -> {
+        Cases.sample(10_000, random -> {
             for (Node node : generated(random)) {
                 assertThat(show(node.table)).isEqualTo(node.said.show());
                 assertThat(DirectoryTableCodec.decode(DirectoryTableCodec.encode(node.table)))
@@ -116,8 +117,9 @@ class DirectoryTablePropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void merge_isCommutative_associative_idempotent_andGrows() {
-        Cases.check(10_000, random -> {
+        Cases.sample(10_000, random -> {
             List<Node> nodes = generated(random);
             DirectoryTable a = nodes.get(0).table;
             DirectoryTable b = nodes.get(1).table;

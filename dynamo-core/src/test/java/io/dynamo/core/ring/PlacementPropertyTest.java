@@ -1,5 +1,6 @@
 package io.dynamo.core.ring;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.Cases;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 class PlacementPropertyTest {
 
     @Test
+    @Tag("sampled")
     void placement_ofAnyCluster_keepsItsPromises() {
-        Cases.check(10_000, random -> {
+        Cases.sample(10_000, random -> {
             // Mostly small rings, which have the corner cases.
             int partitions = random.nextInt(1, 1 << random.nextInt(1, random.nextInt(20) == 0 ? 11 : 8));
             List<RingMember> members = members(random, Math.min(50, partitions));
@@ -34,8 +36,9 @@ class PlacementPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void largestPlacements_keepTheirPromises() {
-        Cases.check(50, random -> {
+        Cases.sample(50, random -> {
             List<RingMember> members = members(random, 50);
             Placement placement = Placement.of(members, 1024);
             assertListsAreWhatAWalkFinds(placement);

@@ -1,5 +1,6 @@
 package io.dynamo.core.versioning;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.Cases;
@@ -30,8 +31,9 @@ class TruncationPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void truncated_keepsEveryLiveVersion_andDropsOnlyEndedActors() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet set = Generated.set(random);
             Predicate<Actor> over = someActors(random);
             VersionSet after = truncated(set, random.nextInt(1, 12), over);
@@ -49,8 +51,9 @@ class TruncationPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void truncated_meetsTheLimit_unlessNoEntryMayBeDropped() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet set = Generated.set(random);
             int entriesMax = random.nextInt(1, 12);
             Predicate<Actor> over = someActors(random);
@@ -66,8 +69,9 @@ class TruncationPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void truncated_dropsTheOldestFirst_andNoMoreThanNeeded() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet set = Generated.set(random);
             int entriesMax = random.nextInt(1, 12);
             Predicate<Actor> over = someActors(random);
@@ -88,8 +92,9 @@ class TruncationPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void truncated_isIdempotent_inNormalForm_andTheSameForEqualSets() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive naive = Generated.naive(random);
             int entriesMax = random.nextInt(1, 12);
             Predicate<Actor> over = someActors(random);
@@ -104,8 +109,9 @@ class TruncationPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void without_onAReplicaThatIsAhead_keepsTheNewerEntries() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet sent = Generated.set(random);
             CausalContext forgotten = Truncation.excess(sent, random.nextInt(1, 12), someActors(random));
             VersionSet merged = Generated.set(random).merge(sent);

@@ -1,5 +1,6 @@
 package io.dynamo.core.versioning;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.Cases;
@@ -15,8 +16,9 @@ class VersionSetCodecPropertyTest {
     private static final int CASES = 10_000;
 
     @Test
+    @Tag("sampled")
     void set_roundTrip_isTheSameSetAndTheSameBytes() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet set = Generated.set(random);
             int length = set.encodedBytes();
             byte[] bytes = set.encoded();
@@ -34,8 +36,9 @@ class VersionSetCodecPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void context_roundTrip_isTheSameContextAndTheSameBytes() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             CausalContext context = Generated.context(random, Generated.dots(random));
             byte[] bytes = VersionSetCodec.encode(context);
             assertThat(VersionSetCodec.decodeContext(bytes)).isEqualTo(context);
@@ -45,8 +48,9 @@ class VersionSetCodecPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void set_cutShortAnywhere_isRefused() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             byte[] bytes = Generated.set(random).encoded();
             // Every offset of one set in twenty, some offsets of the others.
             boolean isWhole = random.nextInt(20) == 0;
@@ -61,8 +65,9 @@ class VersionSetCodecPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void set_changedAnywhere_isRefusedOrAnotherCanonicalSet() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             byte[] bytes = Generated.set(random).encoded();
             for (int i = 0; i < 10; i++) {
                 accepts(damage(random, bytes), VersionSetCodecPropertyTest::recodeSet);
@@ -86,8 +91,9 @@ class VersionSetCodecPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void noise_isRefusedOrCanonical() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             byte[] noise = new byte[random.nextInt(64)];
             for (int i = 0; i < noise.length; i++) {
                 // Mostly small numbers, which get further than random ones.
@@ -129,8 +135,9 @@ class VersionSetCodecPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void causality_isEncodedAlike_ifAndOnlyIfContextAndLiveDotsAreEqual() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b =
                     random.nextInt(3) == 0 ? a.merge(Generated.set(random)).merge(a) : Generated.set(random);

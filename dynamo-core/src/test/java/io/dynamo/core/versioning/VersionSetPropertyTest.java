@@ -1,5 +1,6 @@
 package io.dynamo.core.versioning;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,8 +19,9 @@ class VersionSetPropertyTest {
     private static final int CASES = 10_000;
 
     @Test
+    @Tag("sampled")
     void merge_agreesWithTheNaiveModel() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive a = Generated.naive(random);
             Naive b = Generated.naive(random);
             a.merge(b).assertSameAs(a.toSet().merge(b.toSet()));
@@ -27,8 +29,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void merge_isCommutative() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
             assertSame(a.merge(b), b.merge(a));
@@ -36,8 +39,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void merge_isAssociative() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
             VersionSet c = Generated.set(random);
@@ -47,8 +51,9 @@ class VersionSetPropertyTest {
 
     /** Three writes, each with a first attempt and repeats: replicas that have exchanged all they know are equal. */
     @Test
+    @Tag("sampled")
     void merge_ofRepeatedWrites_converges() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = repeated(random);
             VersionSet b = repeated(random);
             VersionSet c = repeated(random);
@@ -79,8 +84,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void merge_isIdempotent_andReturnsTheLargerOneItself() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive naive = Generated.naive(random);
             VersionSet a = naive.toSet();
             VersionSet b = Generated.set(random);
@@ -95,8 +101,9 @@ class VersionSetPropertyTest {
 
     /** The result of merge depends neither on timestamps nor on a clock. */
     @Test
+    @Tag("sampled")
     void merge_ignoresTimestamps() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
             long salt = random.nextLong();
@@ -109,8 +116,9 @@ class VersionSetPropertyTest {
      * Readers with the same clock see the same versions, and the same last-write-wins winner, in any order of merges.
      */
     @Test
+    @Tag("sampled")
     void asOf_commutesWithMerge_andChangesNoWinner() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
             long now = random.nextLong(1L << 45);
@@ -124,8 +132,9 @@ class VersionSetPropertyTest {
 
     /** An expired version never becomes visible again. */
     @Test
+    @Tag("sampled")
     void asOf_isMonotone() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             long earlier = random.nextLong(1L << 45);
             long later = earlier + random.nextLong(1L << 45);
@@ -154,8 +163,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void merge_isMonotone() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
             VersionSet b = Generated.set(random);
             VersionSet more = a.merge(Generated.set(random));
@@ -168,8 +178,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void bytes_areEqualExactlyForEqualSets() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive naive = Generated.naive(random);
             VersionSet a = naive.toSet();
             VersionSet built = VersionSet.of(Generated.context(random, naive.seen()), shuffled(naive, random));
@@ -180,8 +191,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void write_replacesExactlyWhatItsContextCovers() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive before = Generated.naive(random);
             TreeSet<Dot> seen = Generated.dots(random);
             CausalContext context = Generated.context(random, seen);
@@ -204,8 +216,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void write_withAKnownDot_isRefused() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             Naive before = Generated.naive(random);
             TreeSet<Dot> seen = Generated.dots(random);
             Dot dot = Generated.dot(random);
@@ -223,8 +236,9 @@ class VersionSetPropertyTest {
     }
 
     @Test
+    @Tag("sampled")
     void lastWriteOnly_keepsTheWinner_andForgetsNothing() {
-        Cases.check(CASES, random -> {
+        Cases.sample(CASES, random -> {
             VersionSet set = Generated.set(random);
             VersionSet last = set.lastWriteOnly();
             assertThat(last.context()).isEqualTo(set.context());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that restarts do not make version vectors grow without limit. */
-@Tag("deep")
+@Tag("nightly")
 class RestartsTest {
 
     private static final int RESTARTS = 1_000;
