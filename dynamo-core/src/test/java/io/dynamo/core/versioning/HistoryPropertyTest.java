@@ -1,7 +1,7 @@
 package io.dynamo.core.versioning;
 
-import org.junit.jupiter.api.Tag;
 import io.dynamo.core.Cases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistoryPropertyTest {

@@ -7,10 +7,10 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
@@ -82,9 +82,9 @@ class ClientTlsIT {
                             .value())
                     .contains("v");
             assertThatThrownBy(() -> DynamoClient.connect(client(port, operator, trustOfClients)))
-                    .isInstanceOf(QuorumException.class);
+                    .isInstanceOf(UnavailableException.class);
             assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + port))
-                    .isInstanceOf(QuorumException.class)
+                    .isInstanceOf(UnavailableException.class)
                     .hasMessageContaining("client.tls.cert");
         }
     }

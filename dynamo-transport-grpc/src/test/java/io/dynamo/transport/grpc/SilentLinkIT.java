@@ -7,9 +7,9 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.Address;
 import io.dynamo.testkit.FreePorts;
@@ -100,7 +100,7 @@ class SilentLinkIT {
             between.dead(true);
             between.cut();
             Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> {
-                assertThatThrownBy(() -> store.get("k")).isInstanceOf(QuorumException.class);
+                assertThatThrownBy(() -> store.get("k")).isInstanceOf(UnavailableException.class);
                 return between.swallowed() > 0;
             });
             between.dead(false);

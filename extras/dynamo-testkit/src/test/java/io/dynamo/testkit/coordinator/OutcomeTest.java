@@ -1,8 +1,5 @@
 package io.dynamo.testkit.coordinator;
 
-import io.dynamo.api.WriteResult;
-import io.dynamo.testkit.scripted.TestNetwork;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +13,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteResult;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.node.BoundTransport;
@@ -32,8 +30,10 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestCluster;
 import io.dynamo.testkit.scripted.TestEngine;
+import io.dynamo.testkit.scripted.TestNetwork;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A failed write has the outcome NOT_APPLIED only if nothing was stored or sent. */
@@ -245,9 +245,17 @@ class OutcomeTest {
     }
 
     @Test
-    void forwardedPut_whoseCopyIsRejectedByTheRestartedCoordinator_mayHaveBeenApplied() { try (TestCluster cluster = TestCluster.of(4)) { String key = cluster.keyNotOn("d", 3); cluster.network.lose(message -> message.is(CoordinatePutResponse.class)); CompletableFuture<WriteResult> put = cluster.text("d").async().put(key, "one", Context.none(), Option.timeout(Duration.ofSeconds(8))).toCompletableFuture();
+    void forwardedPut_whoseCopyIsRejectedByTheRestartedCoordinator_mayHaveBeenApplied() {
+        try (TestCluster cluster = TestCluster.of(4)) {
+            String key = cluster.keyNotOn("d", 3);
+            cluster.network.lose(message -> message.is(CoordinatePutResponse.class));
+            CompletableFuture<WriteResult> put = cluster.text("d")
+                    .async()
+                    .put(key, "one", Context.none(), Option.timeout(Duration.ofSeconds(8)))
+                    .toCompletableFuture();
             cluster.time.run(Duration.ofMillis(5));
-            TestNetwork.Sent forwarded = cluster.network.sent(CoordinatePutRequest.class).get(0);
+            TestNetwork.Sent forwarded =
+                    cluster.network.sent(CoordinatePutRequest.class).get(0);
 
             cluster.kill(forwarded.to());
             cluster.start(forwarded.to());
@@ -257,7 +265,9 @@ class OutcomeTest {
 
             assertThat(cluster.network.sent(CoordinatePutRequest.class).get(1).message())
                     .as("the next coordinator learns that the write may exist")
-                    .isInstanceOfSatisfying(CoordinatePutRequest.class, next -> assertThat(next.write().isRetry()).isTrue());
+                    .isInstanceOfSatisfying(
+                            CoordinatePutRequest.class,
+                            next -> assertThat(next.write().isRetry()).isTrue());
         }
     }
 }
