@@ -48,6 +48,7 @@ public final class Dashboard implements AutoCloseable {
     private static final PageFiles PAGE = new PageFiles(Dashboard.class, "page");
     private static final List<String> FILES = List.of(
             "dashboard.css",
+            "address.js",
             "cluster.js",
             "draw.js",
             "gossip.js",
