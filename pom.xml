@@ -448,14 +448,16 @@
         </executions>
       </plugin>
 
-      <!-- Tests: *Test in test, *IT in integration-test. -->
+      <!-- Tests: *Test in test, *IT in integration-test. Each module prints its totals and failures, not a line for each class. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>${test.jvm} ${test.jit}</argLine>
           <groups>${test.tags}</groups>
           <forkCount>2</forkCount>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <includes>
             <include>**/*Test.java</include>
           </includes>
@@ -468,7 +470,9 @@
           <argLine>${test.jvm} ${it.jit}</argLine>
           <groups>${test.tags}</groups>
           <forkCount>2</forkCount>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <includes>
             <include>**/*IT.java</include>
           </includes>

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Holds back what tests and their nodes print, and shows the end of it when a test fails. A JUnit extension; it is active
- * with {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
+ * Holds back what tests and their nodes print, and shows the end of it and the stack trace when a test fails. A JUnit
+ * extension; it is active with {@code -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=true}.
  */
 public final class OutputOnFailure implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     // One for the JVM, and never undone: loggers keep the stream that they saw first.
@@ -34,12 +34,11 @@ public final class OutputOnFailure implements BeforeAllCallback, AfterEachCallba
     @Override
     public void afterEach(ExtensionContext context) {
         String output = TAIL.take();
-        boolean hasFailed = context.getExecutionException()
-                .filter(thrown -> !(thrown instanceof TestAbortedException))
-                .isPresent();
-        if (hasFailed && !output.isEmpty()) {
+        Throwable thrown = context.getExecutionException().orElse(null);
+        if (thrown != null && !(thrown instanceof TestAbortedException)) {
             CONSOLE.println("Output of " + context.getRequiredTestClass().getSimpleName() + ", "
                     + context.getDisplayName() + ":\n" + output);
+            thrown.printStackTrace(CONSOLE);
         }
     }
 
