@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { openPage, pause } from "./browser.mjs";
 
 const [url = "http://localhost:8001", file = "dashboard.webp"] = process.argv.slice(2);
-const STORY = 1;
+const STORY = "versions";
 const SLOWER = 5;
 const READ_MILLIS = 2200; // how long each caption stands
 const folder = mkdtempSync(join(tmpdir(), "recording-"));

@@ -52,6 +52,7 @@ public final class Dashboard implements AutoCloseable {
             "cluster.js",
             "draw.js",
             "gossip.js",
+            "guide.js",
             "hints.js",
             "log.js",
             "main.js",

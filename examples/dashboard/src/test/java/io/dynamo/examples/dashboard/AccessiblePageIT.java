@@ -36,7 +36,7 @@ class AccessiblePageIT extends PageFixture {
         try (BrowserContext context = browser.context(1280, 800, scheme, ReducedMotion.REDUCE)) {
             Page page = open(context);
             assertThat(Accessibility.seriousFaults(page)).as("start").isEmpty();
-            page.selectOption("#tour", "2");
+            page.selectOption("#tour", "split");
             for (int step = 0; step < 3; step++) {
                 next(page);
             }

@@ -48,7 +48,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator(".band .taken")).hasCount(1);
             page.hover("#health");
             assertThat(page.locator(".band .taken")).hasCount(0);
-            page.selectOption("#tour", "5");
+            page.selectOption("#tour", "join");
             assertThat(page.locator("#tour option:checked")).hasText("A sixth node joins");
             next(page);
             assertThat(page.locator("#panel")).containsText("Add a node to watch it.");

@@ -112,7 +112,7 @@ class ProcessModeIT {
     private static void playsTheJoinStory(Page page) {
         Page other = page.context().newPage();
         other.navigate(page.url());
-        page.selectOption("#tour", "5");
+        page.selectOption("#tour", "join");
         assertThat(page.locator("#tour option:checked")).hasText("A fourth node joins");
         TestBrowser.next(page);
         assertThat(page.locator("#caption h2")).hasText(Pattern.compile(".* of 256 partitions would move"));

@@ -27,7 +27,7 @@ class StoriesPageIT extends PageFixture {
 
     /** The story steps that get extra screenshots. */
     private static final Map<String, String> PICTURES =
-            Map.of("1-2", "conflict", "2-2", "split", "3-3", "trees", "4-0", "gossip");
+            Map.of("versions-2", "conflict", "split-2", "split", "repair-3", "trees", "detection-0", "gossip");
 
     static Stream<Object[]> screens() {
         return Stream.of(
@@ -71,10 +71,10 @@ class StoriesPageIT extends PageFixture {
     @CsvSource(
             delimiter = '|',
             value = {
-                "1 | v\\d+ replaces v\\d+ and v\\d+ | versions",
-                "2 | One cart, with the lamp and the pen | versions",
-                "3 | All copies are the same again | trees",
-                "4 | They have found each other again | gossip",
+                "versions | v\\d+ replaces v\\d+ and v\\d+ | versions",
+                "split | One cart, with the lamp and the pen | versions",
+                "repair | All copies are the same again | trees",
+                "detection | They have found each other again | gossip",
             })
     @Tag("deep")
     void otherStories_endWell(String story, String end, String panel) {
@@ -126,9 +126,9 @@ class StoriesPageIT extends PageFixture {
         try (DashboardServer small =
                         DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            new ApiClient(small.port()).post("/api/cluster/config", "{\"w\": 3}");
             Page page = open(context, small);
             next(page);
+            new ApiClient(small.port()).post("/api/cluster/config", "{\"w\": 3}");
             next(page);
             assertThat(page.locator("#caption p")).hasText("Too few nodes are left for W = 3.");
         }
@@ -141,7 +141,7 @@ class StoriesPageIT extends PageFixture {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
-            page.selectOption("#tour", "1");
+            page.selectOption("#tour", "versions");
             next(page);
             String first = page.locator("#panel .version.live").textContent();
             context.route("**/api/traces/*", route -> {

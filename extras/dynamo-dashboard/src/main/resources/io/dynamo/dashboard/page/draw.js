@@ -43,4 +43,7 @@ export function whenReleased(element, draw) {
   else draw();
 }
 
-export const isStill = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
+let isHurried = false;
+/** While a story catches up, nothing is played in slow motion. */
+export const hurry = (isOn) => { isHurried = isOn; };
+export const isStill = () => isHurried || matchMedia("(prefers-reduced-motion: reduce)").matches;

@@ -3,6 +3,7 @@
 import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
+import { createGuide } from "./guide.js";
 import { createTours } from "./tours.js";
 import { drawVersions, short } from "./versions.js";
 import { drawTrees } from "./trees.js";
@@ -26,8 +27,8 @@ const PAUSE = 5000; // milliseconds without a request of others, after which the
 
 const tall = matchMedia("(min-height: 940px) and (min-width: 1000px)");
 const cluster = new Cluster();
-const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, tour: 0, step: 0, busy: false, doing: "", ownersSaid: "" };
-let ring, trace, tours, members;
+const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, ownersSaid: "" };
+let ring, trace, guide, members;
 
 // --- what a person can do
 
@@ -256,7 +257,7 @@ function render() {
   if (isNew) renderAfter();
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
   if (tall.matches) drawLog($("so-far"), { cluster, plain: true });
-  renderStory();
+  guide.render();
   const keys = cluster.keys.size > KEYS_MAX ? cluster.spots : [...cluster.keys.keys()];
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
 }
@@ -432,7 +433,10 @@ const ui = {
   via(id) { page.via = id; ring.enter(id); },
   put: (value) => put(value),
   merge,
-  idle: () => page.playing,
+  attempt,
+  until,
+  /** Waits for the end of the replays; one may follow another. */
+  async idle() { for (let playing; playing !== page.playing;) await (playing = page.playing); },
   /** Shows which button a person would press. */
   async point(target) {
     const button = typeof target === "string" ? $(target) : target;
@@ -445,7 +449,7 @@ const ui = {
   async revive(id) { await ui.point(ring.power(id)); await revive(id); },
   async heal() { await ui.point("heal"); await heal(); },
   split,
-  async calm() { ring.stop(); if (!$("heal").hidden) await heal(); ring.stop(); ring.sync(); render(); },
+  async calm() { await until(() => !cluster.isDelivering, 1); members.hide(); ring.stop(); await ui.idle(); ring.sync(); },
   preview: () => members.preview(),
   async add() { await ui.point("add"); return members.add(); },
   async remove(id) { await ui.point(ring.disc(id)); return members.remove(id); },
@@ -463,52 +467,6 @@ const ui = {
   },
 };
 
-/** The next story that this cluster can play. */
-const following = () => tours.findIndex(({ lacks }, i) => i > page.tour && !lacks?.());
-
-function renderStory() {
-  for (const option of $("tour").options) {
-    const reason = tours[option.index].lacks?.() ?? "";
-    option.disabled = !!reason;
-    option.title = reason;
-  }
-  const tour = tours[page.tour];
-  const done = tour.steps[page.step - 1];
-  const next = tour.steps[page.step];
-  $("caption").replaceChildren(h("h2", {}, done ? page.said?.title ?? "" : tour.title), h("p", {}, done ? page.said?.text ?? "" : tour.text));
-  $("dots").replaceChildren(...tour.steps.map((step, i) => h("li", { class: i < page.step ? "done" : "", "aria-current": i === page.step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));
-  $("next").textContent = page.busy ? page.doing : next ? next.button() : following() > 0 ? `Next: ${tours[following()].name}` : "Start again";
-  $("next").setAttribute("aria-disabled", String(page.busy)); // truly disabled, it would lose the focus
-  $("tour").value = String(page.tour);
-}
-
-async function advance() {
-  if (page.busy) return;
-  const tour = tours[page.tour];
-  const step = tour.steps[page.step];
-  if (!step) { startTour(Math.max(0, following())); return; }
-  page.doing = step.button();
-  page.busy = true;
-  renderStory();
-  try {
-    await step.run();
-    for (let playing; playing !== page.playing;) await (playing = page.playing); // one picture may follow another
-    if (tours[page.tour] !== tour) return; // the person has chosen another story meanwhile
-    page.step++;
-    page.said = { title: step.title(), text: step.text() };
-  } finally {
-    page.busy = false;
-    render();
-  }
-}
-
-function startTour(index) {
-  page.tour = index;
-  members.hide();
-  page.step = 0;
-  renderStory();
-}
-
 // --- start
 
 async function start() {
@@ -524,11 +482,8 @@ async function start() {
   ring = createRing($("ring"), cluster, { pick: openKey, open: showMenu, power, cut });
   trace = createTrace($("trace"));
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
-  tours = createTours(ui);
+  guide = createGuide(ui, createTours(ui));
   cluster.on(listen);
-  $("tour").append(...tours.map(({ name }, i) => h("option", { value: i }, name)));
-  $("tour").onchange = (event) => startTour(Number(event.target.value));
-  $("next").onclick = advance;
   tall.onchange = () => { if (tall.matches && page.tab === "log") page.tab = "versions"; render(); }; // the log has moved
   $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await openKey($("key").value); await put(); };
   $("key").onchange = (event) => { if (event.target.value.trim()) openKey(event.target.value.trim()); };
@@ -545,6 +500,7 @@ async function start() {
   await openKey(cluster.can.write ? page.key : cluster.keys.keys().next().value ?? page.key);
   setInterval(tick, 1000);
   setInterval(() => { if (cluster.workload.running && !document.hidden) measure(); }, 5000);
+  if (cluster.can.fail) guide.start();
   document.body.dataset.ready = "";
 }
 

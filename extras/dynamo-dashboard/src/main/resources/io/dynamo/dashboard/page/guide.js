@@ -1,0 +1,148 @@
+// @ts-check
+// Plays the stories. There is one way to reach a step: bring the cluster into a known state, and run the steps that lead there.
+import * as address from "./address.js";
+import { h, hurry, isStill } from "./draw.js";
+
+/**
+ * @typedef {object} Step
+ * @property {() => string} button what the step will do
+ * @property {() => Promise<unknown>} run
+ * @property {() => string} title what has happened, from the answers and the cluster's state; asked once, after the replay
+ * @property {() => string} text the same, in detail; a term of the paper stands between *stars*
+ * @property {string} [subject] the id of the element that the caption talks about, if it is not the ring
+ *
+ * @typedef {object} Tour
+ * @property {string} id its name in the address
+ * @property {string} name
+ * @property {string} title the problem; it is shown before the cluster is prepared, so it makes no claim about the cluster
+ * @property {string} text
+ * @property {string} [key] the key that it opens
+ * @property {string} [tab] the tab that it opens
+ * @property {() => string} [lacks] why this cluster cannot play it, if it cannot
+ * @property {() => Promise<unknown>} [undo] takes back what healing does not, before this or another story starts
+ * @property {Step[]} steps
+ */
+
+const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
+const PATIENCE = 60; // seconds, for partitions that move and nodes that find each other
+
+/** @param {any} ui what the page offers @param {Tour[]} tours */
+export function createGuide(ui, tours) {
+  const { cluster } = ui;
+  /** Where the reader is, with the caption of the last step. */
+  let at = { tour: tours[0], step: 0, title: "", text: "" };
+  /** @type {{tour: Tour, step: number} | null} where the reader wants to be, until that is reached */
+  let goal = null;
+  /** @type {Tour | undefined} the last story that has changed the cluster */
+  let played;
+  let doing = "";
+
+  /** Everything works, nothing else writes, and N, R and W are those of the paper. */
+  async function prepare(tour) {
+    const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), PATIENCE);
+    ui.via("");
+    if (cluster.workload.running) await cluster.work(false, false);
+    await cluster.heal();
+    await settled();
+    await played?.undo?.();
+    played = tour;
+    const n = Math.min(3, cluster.ids.length);
+    await cluster.configure({ n, r: Math.min(2, n), w: Math.min(2, n) });
+    await settled();
+    await ui.calm();
+    await ui.open(tour.key ?? ui.key);
+    if (tour.tab) ui.tab(tour.tab);
+  }
+
+  async function play(step) {
+    reveal(step.subject ?? "ring");
+    await step.run();
+    await ui.idle();
+    return { title: step.title(), text: step.text() };
+  }
+
+  /** Only the last step is played in slow motion. A newer goal takes over between two steps. */
+  async function approach(wanted) {
+    const { tour, step } = wanted;
+    if (tour !== at.tour || step <= at.step || !at.step) {
+      at = { tour, step: 0, title: "", text: "" };
+      show(step === 1 ? tour.steps[0].button() : "Starting over");
+      await prepare(tour);
+    }
+    while (goal === wanted && at.step < step) {
+      hurry(at.step < step - 1);
+      show(tour.steps[at.step].button());
+      at = { tour, step: at.step + 1, ...(await play(tour.steps[at.step])) };
+    }
+  }
+
+  /** @param {Tour} tour @param {number} step @param {boolean} push whether Back returns to the place before */
+  async function go(tour, step, push = true) {
+    if (push) address.set({ story: at.tour.id, step: at.step });
+    address.set({ story: tour.id, step }, { push });
+    const isUnderWay = !!goal;
+    goal = { tour, step };
+    if (isUnderWay) return;
+    try {
+      for (let wanted; wanted !== goal;) {
+        wanted = goal;
+        // To choose a story changes nothing in the cluster; its first step does.
+        if (wanted.step || wanted.tour === at.tour) await ui.attempt(() => approach(wanted));
+        else at = { tour: wanted.tour, step: 0, title: "", text: "" };
+      }
+    } finally {
+      goal = null;
+      hurry(false);
+      address.set({ story: at.tour.id, step: at.step });
+      show("");
+    }
+  }
+
+  function follow() {
+    const tour = tours.find(({ id, lacks }) => id === address.get("story") && !lacks?.());
+    const step = Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour?.steps.length ?? 0);
+    const now = goal ?? at;
+    if (tour && (tour !== now.tour || (address.get("step") && step !== now.step))) go(tour, step, false);
+  }
+
+  /** The next story that this cluster can play. */
+  const following = () => tours.slice(tours.indexOf(at.tour) + 1).find(({ lacks }) => !lacks?.());
+
+  function show(what) {
+    doing = what;
+    render();
+  }
+
+  function render() {
+    const { tour, step } = at;
+    for (const option of $("tour").options) {
+      option.title = tours[option.index].lacks?.() ?? "";
+      option.disabled = !!option.title;
+    }
+    const lack = step ? "" : tour.lacks?.();
+    const { title, text } = step ? at : tour;
+    $("tour").value = (goal ?? at).tour.id;
+    $("caption").replaceChildren(h("h2", {}, title), h("p", {}, (lack || text).split("*").map((part, i) => (i % 2 ? h("dfn", {}, part) : part))));
+    $("dots").replaceChildren(...tour.steps.map((_, i) =>
+      h("li", { class: i < step ? "done" : "", "aria-current": i === step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));
+    $("next").textContent = doing || tour.steps[step]?.button() || (following() ? `Next: ${following()?.name}` : "Start again");
+    // Truly disabled, a button would lose the focus.
+    for (const [id, isOff] of [["next", goal || lack], ["back", goal || !step], ["reset", goal]]) $(id).setAttribute("aria-disabled", String(!!isOff));
+  }
+
+  const press = (id, run) => { $(id).onclick = () => { if ($(id).getAttribute("aria-disabled") !== "true") run(); }; };
+  press("next", () => (at.step < at.tour.steps.length ? go(at.tour, at.step + 1) : go(following() ?? tours[0], 0)));
+  press("back", () => go(at.tour, at.step - 1));
+  press("reset", () => go(at.tour, 0));
+  $("tour").append(...tours.map(({ id, name }) => h("option", { value: id }, name)));
+  $("tour").onchange = () => go(tours[$("tour").selectedIndex], 0);
+  // Once the reader has acted, a reload must not undo that by playing the story again.
+  for (const part of document.querySelectorAll(".stage, .tunables")) part.addEventListener("click", () => address.set({ step: "" }));
+
+  return { render, start() { address.onChange(follow); follow(); } };
+}
+
+/** Where the columns stand below each other, the subject of a step may be out of sight. */
+function reveal(id) {
+  if (matchMedia("(max-width: 999px)").matches) $(id).scrollIntoView({ block: "start", behavior: isStill() ? "instant" : "smooth" });
+}
