@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} asks other nodes.
+ * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} and {@link
+ * #changeByGossip} involve other nodes.
  *
  * <p>Thread: any.
  */
@@ -22,6 +23,13 @@ public interface NodeInspector {
      * @return the record, without versions if there is none; completed exceptionally if the storage cannot be read
      */
     CompletionStage<LocalRecord> record(String store, String key);
+
+    /**
+     * Reads the roots of this node's Merkle trees (Dynamo §4.7). Owners with equal roots store the same versions.
+     *
+     * @return a root for each partition that this node owns, except those whose tree is not built yet
+     */
+    CompletionStage<List<Root>> roots(String store);
 
     /**
      * Reads the hashes below a node of this node's Merkle tree (Dynamo §4.7).
@@ -51,6 +59,22 @@ public interface NodeInspector {
      * @throws IllegalArgumentException if there is no such partition
      */
     CompletionStage<Long> compareNow(int partition);
+
+    /**
+     * Changes N, R and W as {@link ClusterAdmin#change} does, but announces the result to no other member. They learn
+     * it by gossip (Dynamo §4.8.1), as they do when an announcement is lost. If most of them have not heard of it after four
+     * seconds, they repeat the vote and announce it.
+     *
+     * @return the number of the change, once a majority has agreed; fails as {@link ClusterAdmin#change} does
+     */
+    CompletionStage<Long> changeByGossip(StoreQuorum quorum);
+
+    /**
+     * The root of a partition's Merkle tree.
+     *
+     * @param hash the hash over all its keys, in 32 hexadecimal digits; all 0 if there are none
+     */
+    record Root(int partition, String hash) {}
 
     /**
      * One node of a Merkle tree.

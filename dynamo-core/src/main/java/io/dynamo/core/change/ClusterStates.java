@@ -473,11 +473,16 @@ public final class ClusterStates {
      * this node.
      */
     void chosen(@Nullable ClusterState state) {
+        adopt(state);
         if (state != null) {
-            if (state.currentIds().contains(services.id())) {
-                follow(state, "");
-            }
             links.values().stream().filter(link -> !link.isSelf()).forEach(link -> sendTo(link, state));
+        }
+    }
+
+    /** Adopts a chosen state, unless it removes this node. */
+    void adopt(@Nullable ClusterState state) {
+        if (state != null && state.currentIds().contains(services.id())) {
+            follow(state, "");
         }
     }
 }

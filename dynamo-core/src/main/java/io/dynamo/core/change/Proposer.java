@@ -6,14 +6,16 @@ import io.dynamo.core.runtime.NodeServices;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the successor of the cluster state and proposes it, until it is chosen or the time is up. Choosing the next
  * owners of a large ring takes seconds, so it computes outside the lanes, one successor at a time.
  *
- * <p>Confined to the control lane, except {@link #change} and {@link #changeAtOnce}.
+ * <p>Confined to the control lane, except the methods that start a change.
  */
 public final class Proposer {
 
@@ -26,7 +28,10 @@ public final class Proposer {
     private boolean isComputing;
 
     private record Change(
-            UnaryOperator<ClusterState> how, long deadlineNanos, CompletableFuture<ClusterState> result) {}
+            UnaryOperator<ClusterState> how,
+            long deadlineNanos,
+            Consumer<@Nullable ClusterState> chosen,
+            CompletableFuture<ClusterState> result) {}
 
     Proposer(NodeServices services, ClusterStates states) {
         this.services = services;
@@ -42,16 +47,22 @@ public final class Proposer {
      * @return the successor, once a majority has chosen it; fails if there is none within 20 s
      */
     public CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how) {
-        return change(how, CHANGE_LIMIT_NANOS);
+        return change(how, CHANGE_LIMIT_NANOS, states::chosen);
+    }
+
+    /** Like {@link #change}, but sends the successor to no other member. */
+    public CompletableFuture<ClusterState> changeByGossip(UnaryOperator<ClusterState> how) {
+        return change(how, CHANGE_LIMIT_NANOS, states::adopt);
     }
 
     /** Proposes once; the caller retries. A node that has died is therefore not proposed again. */
     CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
-        return change(how, 0);
+        return change(how, 0, states::chosen);
     }
 
-    private CompletableFuture<ClusterState> change(UnaryOperator<ClusterState> how, long limitNanos) {
-        Change change = new Change(how, services.runtime().nanoTime() + limitNanos, new CompletableFuture<>());
+    private CompletableFuture<ClusterState> change(
+            UnaryOperator<ClusterState> how, long limitNanos, Consumer<@Nullable ClusterState> chosen) {
+        Change change = new Change(how, services.runtime().nanoTime() + limitNanos, chosen, new CompletableFuture<>());
         services.control().execute(() -> attempt(change));
         return change.result();
     }
@@ -90,7 +101,7 @@ public final class Proposer {
         } else {
             byte[] wanted = ClusterStateCodec.encode(successor);
             states.paxos().propose(before, successor, chosen -> {
-                states.chosen(chosen);
+                change.chosen().accept(chosen);
                 if (chosen != null && Arrays.equals(ClusterStateCodec.encode(chosen), wanted)) {
                     change.result().complete(chosen);
                 } else {

@@ -99,6 +99,13 @@ final class EmbeddedAdmin implements ClusterAdmin {
         return unlessClosed(ended);
     }
 
+    /** Completes as soon as the change is chosen, when no other member knows it yet. */
+    CompletionStage<Membership> changeByGossip(StoreQuorum quorum) {
+        return unlessClosed(core.membership()
+                .changeByGossip(state -> successor(state, quorum))
+                .thenApply(this::shown));
+    }
+
     /**
      * Replaces a member in two steps: waits until the successor has joined, then lets the member leave. The wait is not part
      * of the cluster state, so an abort cannot name it: any new state cancels it, unless the member has left or was removed.

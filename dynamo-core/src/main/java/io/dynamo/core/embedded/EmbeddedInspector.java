@@ -1,8 +1,11 @@
 package io.dynamo.core.embedded;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.LocalRecord;
 import io.dynamo.api.NodeInspector;
+import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.antientropy.ExchangeResult;
+import io.dynamo.core.antientropy.PartitionTrees;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
 import io.dynamo.core.merkle.TreeNodeId;
@@ -15,15 +18,18 @@ import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Exposes the state and data of one node to tools. Thread: any. */
 final class EmbeddedInspector implements NodeInspector {
@@ -34,8 +40,10 @@ final class EmbeddedInspector implements NodeInspector {
     private static final int BUILD_MAX = 2_048;
 
     private final NodeCore core;
+    private final EmbeddedAdmin admin;
 
-    EmbeddedInspector(NodeCore core) {
+    EmbeddedInspector(NodeCore core, EmbeddedAdmin admin) {
+        this.admin = admin;
         this.core = core;
     }
 
@@ -57,15 +65,47 @@ final class EmbeddedInspector implements NodeInspector {
     }
 
     @Override
+    public CompletionStage<List<Root>> roots(String store) {
+        Objects.requireNonNull(store, "store");
+        RoutingTable routing = core.routing();
+        CompletableFuture<List<Root>> all = CompletableFuture.completedFuture(new ArrayList<>());
+        for (int partition = 0; partition < core.partitions(); partition++) {
+            if (Arrays.stream(routing.preferenceList(partition))
+                    .limit(routing.quorum(store).n())
+                    .anyMatch(Peer::isSelf)) {
+                all = all.thenCombine(root(store, partition), (roots, root) -> {
+                    root.ifPresent(roots::add);
+                    return roots;
+                });
+            }
+        }
+        return outside(all);
+    }
+
+    private CompletableFuture<Optional<Root>> root(String store, int partition) {
+        return core.read(
+                partition,
+                data -> Optional.ofNullable(built(data.trees(), partition))
+                        .map(trees -> Optional.ofNullable(trees.get(store))
+                                .map(MerkleTree::root)
+                                .orElse(Digest.NONE))
+                        .map(hash -> new Root(partition, hex(hash))));
+    }
+
+    /** One pass counts the records, the next one adds them. A larger tree needs more calls, or a comparison. */
+    private static @Nullable Map<String, MerkleTree> built(PartitionTrees trees, int partition) {
+        for (int pass = 0; pass < 2 && trees.isToBeBuilt(partition); pass++) {
+            trees.build(partition, BUILD_MAX);
+        }
+        return trees.ready(partition);
+    }
+
+    @Override
     public CompletionStage<List<TreeNode>> tree(String store, int partition, String path) {
         Objects.requireNonNull(store, "store");
         TreeNodeId node = treeNode(partition, path);
         return outside(core.read(partition, data -> {
-            // One pass counts the records, the next one adds them. A larger tree needs more calls, or a comparison.
-            for (int pass = 0; pass < 2 && data.trees().isToBeBuilt(partition); pass++) {
-                data.trees().build(partition, BUILD_MAX);
-            }
-            Map<String, MerkleTree> trees = data.trees().ready(partition);
+            Map<String, MerkleTree> trees = built(data.trees(), partition);
             MerkleTree tree = trees == null ? null : trees.get(store);
             if (tree == null || node.depth() >= tree.level()) {
                 return List.of();
@@ -125,6 +165,12 @@ final class EmbeddedInspector implements NodeInspector {
             repaired.complete(0L);
         }
         return outside(repaired);
+    }
+
+    @Override
+    public CompletionStage<Long> changeByGossip(StoreQuorum quorum) {
+        return admin.changeByGossip(Objects.requireNonNull(quorum, "quorum"))
+                .thenApply(ClusterAdmin.Membership::number);
     }
 
     /** Adds up the exchanges with all other owners. Confined to the partition's lane. */

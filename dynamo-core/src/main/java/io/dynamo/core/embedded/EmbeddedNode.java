@@ -59,8 +59,8 @@ public final class EmbeddedNode implements DynamoNode {
                 core.limit(),
                 core.runtime()::wallMillis,
                 name -> new NodeByteStore(core, name, tokens));
-        this.inspector = new EmbeddedInspector(core);
         this.admin = new EmbeddedAdmin(core);
+        this.inspector = new EmbeddedInspector(core, admin);
     }
 
     @Override

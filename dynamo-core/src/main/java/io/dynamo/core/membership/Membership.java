@@ -143,6 +143,11 @@ public final class Membership {
         return states.proposer().change(how);
     }
 
+    /** Like {@link #change}, but the other members learn the next state by gossip alone. */
+    public CompletableFuture<ClusterState> changeByGossip(UnaryOperator<ClusterState> how) {
+        return states.proposer().changeByGossip(how);
+    }
+
     private void decideAlone() {
         if (!isClosed) {
             dataLoss.decideAlone();

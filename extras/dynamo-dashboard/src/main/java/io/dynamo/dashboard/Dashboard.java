@@ -31,6 +31,8 @@ import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -61,10 +63,13 @@ public final class Dashboard implements AutoCloseable {
             "quorum.js",
             "requests.js",
             "ring.js",
+            "rumour.js",
             "tours.js",
             "trace.js",
             "trees.js",
-            "versions.js");
+            "versions.js",
+            "whole-ring.js",
+            "why-ring.js");
 
     private final ClusterBackend backend;
     private final Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
@@ -78,6 +83,7 @@ public final class Dashboard implements AutoCloseable {
     private final MembersApi members;
     private final InsightApi insight;
     private final MerkleApi merkle;
+    private final GossipApi gossip;
     private final WorkloadApi workload;
     private final EventReceiver.Parts parts;
 
@@ -96,9 +102,12 @@ public final class Dashboard implements AutoCloseable {
         this.members = new MembersApi(backend, watch, log, ring);
         this.insight = new InsightApi(watch, journal, log, histories, parts);
         this.merkle = new MerkleApi(backend, histories, parts.comparisons(), ring, log, store.name());
+        this.gossip = new GossipApi(backend, watch, log, ring, store.name());
         watch.whenMoved(() -> histories.ownersChanged(keys -> backend.anyNode().places(keys)));
         Chaos chaos = new Chaos(backend, injector);
-        this.workload = new WorkloadApi(new Workload(backend, watch, journal, chaos::isRunning), chaos);
+        Consumer<Workload.Touched> report = keys ->
+                journal.append("keys", Map.of("written", ring.placed(keys.written()), "deleted", keys.deleted()));
+        this.workload = new WorkloadApi(new Workload(backend, watch, journal, chaos::isRunning, report), chaos);
         backend.listen(new EventReceiver(store.name(), journal, log, histories, parts, backend::reaches));
     }
 
@@ -173,6 +182,7 @@ public final class Dashboard implements AutoCloseable {
         routes.put(api + "/data/{key}", change(can.write(), data::put));
         routes.delete(api + "/data/{key}", change(can.write(), data::delete));
         routes.post(api + "/cluster/config", change(can.write(), faults::configure));
+        routes.post(api + "/gossip", change(can.fail(), gossip::start));
         routes.post(api + "/merkle/compare", change(can.write(), merkle::exchange));
         routes.post(api + "/merkle/fill", change(can.fail(), merkle::fill));
         routes.get(api + "/nodes/plan", change(can.join(), members::plan));

@@ -2,6 +2,7 @@ package io.dynamo.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.NodeInspector.Root;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
@@ -11,12 +12,15 @@ import io.dynamo.dashboard.model.Comparisons;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.KeyHistory;
+import io.dynamo.dashboard.model.RingComparison;
 import io.dynamo.dashboard.model.TreeComparison;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class MerkleApi {
 
     private static final int EXCHANGE_SECONDS_MAX = 20;
+    private static final int ROOTS_SECONDS_MAX = 2;
 
     /** From 1,025 keys on, a tree has two levels below its root. */
     private static final int NEIGHBOURS = 1_100;
@@ -54,7 +59,7 @@ final class MerkleApi {
 
     private record Filled(int partition, int neighbours, int written) {}
 
-    private record All(List<Comparisons.Result> exchanges, long equal) {}
+    private record All(RingComparison ring, List<Comparisons.Result> exchanges, long equal) {}
 
     private final ClusterBackend backend;
     private final KeyHistories histories;
@@ -78,11 +83,11 @@ final class MerkleApi {
         this.ring = ring;
     }
 
-    /** {@code GET /api/merkle}: the last exchanges that found a difference, or the replicas of one key. */
+    /** {@code GET /api/merkle}: the replicas of the whole ring, or those of one key. */
     Object compare(Context ctx) {
         String key = ctx.queryParam("key");
         if (key == null) {
-            return new All(comparisons.differing(), comparisons.equal());
+            return new All(wholeRing(), comparisons.differing(), comparisons.equal());
         }
         PlacedKey place = ring.place(Input.key("key", key));
         Map<String, KeyHistory.Holding> holdings =
@@ -99,6 +104,27 @@ final class MerkleApi {
                 .toList();
         TreeComparison trees = trees(ctx, place.partition());
         return new Compared(key, place.partition(), pairs, trees.levels(), trees.keys(), trees.keyCount(), exchanges);
+    }
+
+    /** Asks all nodes at the same time, so that few writes fall between their answers. */
+    private RingComparison wholeRing() {
+        List<String> members = backend.ids();
+        Map<String, List<Root>> roots = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] answers = members.stream()
+                .flatMap(id -> backend.node(id).map(node -> roots(node).thenAccept(own -> roots.put(id, own))).stream())
+                .toArray(CompletableFuture<?>[]::new);
+        // A node that fails, or answers too late, is listed as not asked.
+        CompletableFuture.allOf(answers)
+                .orTimeout(ROOTS_SECONDS_MAX, TimeUnit.SECONDS)
+                .exceptionally(failure -> null)
+                .join();
+        return RingComparison.of(members, Map.copyOf(roots));
+    }
+
+    /** A node that has just closed throws at once. */
+    private CompletableFuture<List<Root>> roots(NodeAccess node) {
+        return CompletableFuture.completedFuture(node)
+                .thenCompose(open -> open.inspect().roots(store));
     }
 
     private TreeComparison trees(Context ctx, int partition) {

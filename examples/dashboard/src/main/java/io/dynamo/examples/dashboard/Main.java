@@ -138,6 +138,7 @@ public final class Main implements Runnable {
                 : ProcessCluster.open(nodes, config);
         DashboardServer server;
         try {
+            SampleKeys.write(cluster.anyNode());
             server = DashboardServer.start(cluster, port);
         } catch (RuntimeException e) {
             cluster.close();

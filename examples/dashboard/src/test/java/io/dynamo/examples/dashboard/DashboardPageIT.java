@@ -51,7 +51,7 @@ class DashboardPageIT extends PageFixture {
             page.selectOption("#tour", "join");
             assertThat(page.locator("#tour option:checked")).hasText("A sixth node joins");
             next(page);
-            assertThat(page.locator("#panel")).containsText("Add a node to watch it.");
+            assertThat(page.locator("#panel")).containsText("None yet.");
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile("4\\d of 256 partitions would move"));
             screenshot(page, "story-5", "0");
             page.click("#next");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,6 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -57,10 +59,16 @@ public final class Workload implements AutoCloseable {
             long found,
             MeasuredSetting.Result measured) {}
 
+    /** The keys that were written and deleted since the last report. */
+    public record Touched(List<String> written, List<String> deleted) {}
+
     private final ClusterBackend backend;
     private final ClusterWatch watch;
     private final Journal journal;
     private final BooleanSupplier isChaotic;
+    private final Consumer<Touched> report;
+    private final Set<String> written = ConcurrentHashMap.newKeySet();
+    private final Set<String> deleted = ConcurrentHashMap.newKeySet();
     private final Clock clock = Clock.systemUTC();
     private final AcknowledgedWrites writes = new AcknowledgedWrites();
     private final AtomicLong last = new AtomicLong();
@@ -81,7 +89,13 @@ public final class Workload implements AutoCloseable {
     private long forgotten;
     private Optional<Progress> published = Optional.empty();
 
-    public Workload(ClusterBackend backend, ClusterWatch watch, Journal journal, BooleanSupplier isChaotic) {
+    public Workload(
+            ClusterBackend backend,
+            ClusterWatch watch,
+            Journal journal,
+            BooleanSupplier isChaotic,
+            Consumer<Touched> report) {
+        this.report = report;
         this.backend = backend;
         this.watch = watch;
         this.journal = journal;
@@ -98,6 +112,7 @@ public final class Workload implements AutoCloseable {
             isWatched = true;
             every(CHECK_MILLIS, this::check);
             every(PUBLISH_MILLIS, this::publish);
+            every(PUBLISH_MILLIS, this::reportKeys);
         }
         stop();
         long micros = TimeUnit.SECONDS.toMicros(CLIENTS) / writesPerSecond;
@@ -128,6 +143,20 @@ public final class Workload implements AutoCloseable {
         if (!progress.equals(published)) {
             published = progress;
             journal.append("workload", progress.get());
+        }
+    }
+
+    private void reportKeys() {
+        Touched touched = new Touched(List.copyOf(written), List.copyOf(deleted));
+        if (touched.written().isEmpty() && touched.deleted().isEmpty()) {
+            return;
+        }
+        try {
+            report.accept(touched);
+            touched.written().forEach(written::remove);
+            touched.deleted().forEach(deleted::remove);
+        } catch (RuntimeException e) {
+            // No node can place the keys now: they stay for the next report.
         }
     }
 
@@ -193,6 +222,7 @@ public final class Workload implements AutoCloseable {
             anyNode().put(key, Json.write(list), seen.context());
             setting.wrote(System.nanoTime() - began);
             writes.add(key, write);
+            written.add(key);
             acknowledged.incrementAndGet();
         }
 
@@ -246,6 +276,7 @@ public final class Workload implements AutoCloseable {
         if (count == due.size() && writes.keys().size() > KEYS_MAX) {
             node.delete(key, all.context());
             writes.forget(key);
+            deleted.add(key);
             forgotten += count;
             foundInRound -= count;
         }

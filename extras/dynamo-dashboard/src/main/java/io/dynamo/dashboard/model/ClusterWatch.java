@@ -166,10 +166,14 @@ public final class ClusterWatch implements AutoCloseable {
         ended(words);
     }
 
-    /** Sets the news until the next step, which belongs to a change that the dashboard did not start. */
     private void ended(String words) {
+        news(words, state().members().number());
+    }
+
+    /** Names the news up to a step. The next step belongs to a change that the dashboard did not start. */
+    public void news(String words, long step) {
         news = words;
-        newsUntil = state().members().number();
+        newsUntil = step;
         publish();
     }
 

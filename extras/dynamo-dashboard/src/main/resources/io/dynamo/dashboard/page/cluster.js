@@ -56,6 +56,10 @@ export class Cluster {
     this.events = [];
     this.talks = [];
     this.exchanges = [];
+    /** @type {number[]} where on the ring the background has just written */
+    this.written = [];
+    /** @type {any} the replicas that differ, while the page asks for them */
+    this.wholeRing = undefined;
     this.busy = 0;
     this.later = [];
     this.seen = new Set();
@@ -95,6 +99,13 @@ export class Cluster {
     this.hasAllKeys = complete;
   }
 
+  takeWritten({ written, deleted }) {
+    for (const { key, position } of written) this.keys.set(key, position);
+    for (const key of deleted) this.keys.delete(key);
+    if (deleted.length) this.spotted = undefined;
+    this.written = written.map(({ position }) => position);
+  }
+
   /** One key for each spot of the ring that has any: the one with the shortest name, as people type. */
   get spots() {
     if (this.spotted?.keys !== this.keys || this.spotted.size !== this.keys.size) {
@@ -132,6 +143,7 @@ export class Cluster {
     if (type === "key") this.takeKey(data);
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
     if (type === "workload") this.workload = data;
+    if (type === "keys") this.takeWritten(data);
     if (type === "gossip") { this.talks = data.talks; this.emit({ type: "gossip" }); }
     if (type === "comparison") { this.exchanges = [data, ...this.exchanges].slice(0, 100); this.emit({ type: "movement", movement: repair(data) }); }
     if (type === "handoff") this.collect(data);
@@ -401,6 +413,9 @@ export class Cluster {
     }
     return this.compared;
   }
+
+  /** Asks all nodes for the roots of their trees. */
+  async compareAll() { return (await ask("GET", "merkle")).ring; }
 
   /** Writes more keys into the partition of a key, if they are not there yet. */
   async fill(key) {

@@ -7,7 +7,7 @@ const ROUND = 1000; // milliseconds
 const STATES = { up: ["✓", "up"], suspected: ["✕", "silent"], unreachable: ["✕", "out of reach"], probing: ["?", "being asked"] };
 
 /** @param {HTMLElement} root */
-export function drawGossip(root, { cluster }) {
+export function drawGossip(root, { cluster, rumour }) {
   const { ids, nodes } = cluster;
   const cell = (id, other) => {
     if (id === other) return h("td", { class: "belief self" }, h("span", { class: "visually-hidden" }, "itself"));
@@ -23,8 +23,8 @@ export function drawGossip(root, { cluster }) {
     cluster.isElsewhere(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is not seen here: it is in another process` }, "elsewhere") : ids.map((other) => cell(id, other))));
   const matrix = h("table", { class: ids.length > 8 ? "beliefs dense" : "beliefs" }, h("thead", {}, h("tr", {}, h("td", {}, ""), ids.map((id) => h("th", { scope: "col" }, token(id))))), h("tbody", {}, rows));
   root.replaceChildren(h("div", { class: "gossip" },
-    h("div", {}, h("h3", {}, "What each node (row) believes of the others"), matrix),
-    h("div", {}, spread(cluster))));
+    h("div", {}, spread(cluster, rumour && h("button", { type: "button", id: "rumour", "aria-disabled": String(rumour.isOff), onclick: () => rumour.isOff || rumour.run() }, rumour.text))),
+    h("div", {}, h("h3", {}, "What each node (row) believes of the others"), matrix)));
 }
 
 /** @typedef {{title: string, at: number, of: string[], how: string, knows: {id: string, round: number, by?: string}[]}} News */
@@ -45,40 +45,52 @@ function noticed({ ids, nodes }) {
   return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: "A round takes a second: each node hears from every other one, and notices by itself who is silent.", knows };
 }
 
-/** Who was told of the last change of the cluster, and by whom. Each node stands below the one that told it. */
-function told({ ids, members }) {
-  const known = new Map(members.told.map((one) => [one.node, one]));
+/** Who was told of the last change of the cluster, by whom, and in which second. @returns {News} */
+export function told({ ids, members }) {
   const first = Math.min(...members.told.map(({ at }) => at));
-  const round = ({ by, at }) => Math.max(known.has(by) ? round(known.get(by)) + 1 : 0, Math.ceil((at - first) / ROUND));
-  const knows = members.told.filter(({ node }) => ids.includes(node)).map((one) => ({ id: one.node, round: round(one), by: one.by }));
-  return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how: "The node that leads a change tells all others at once. Who misses it learns it by gossip: each second, each node compares what it knows with one other.", knows };
+  const knows = members.told.filter(({ node }) => ids.includes(node))
+    .map(({ node, by, at }) => ({ id: node, by, round: Math.max(by ? 1 : 0, Math.ceil((at - first) / ROUND)) }));
+  const leader = knows.find(({ round }) => !round)?.id;
+  const direct = knows.filter(({ by }) => by === leader).length;
+  const how = leader && knows.length > 1 ? `${leader} told ${direct === knows.length - 1 ? "each of them itself" : `${direct} of them, and they told the rest`}.` : "";
+  return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how: `${how} A round is a second.`, knows };
 }
 
-/** The last news, with a row for each round in which it went on, and lines from teller to told. */
-function spread(cluster) {
-  const { ids } = cluster;
+/** The last news, in a picture and in words. */
+function spread(cluster, button) {
   const [own, heard] = [noticed(cluster), told(cluster)];
   /** @type {News} */
   const { title, of, how, knows } = heard.at > own.at - 2 * ROUND ? heard : own;
-  if (!knows.length) {
-    return [h("h3", {}, "News"), h("p", { class: "muted" }, `Who joins or leaves is passed on from node to node: each second, each compares what it knows with one other.${cluster.can.join ? " Add a node to watch it." : ""}`)];
-  }
+  if (!knows.length) return [h("h3", {}, "News"), button, h("p", { class: "muted" }, "None yet. Each second, each node compares what it knows with one other, chosen at random.")];
   // A node in another process is known to know only if it told others.
   const seen = of.filter((id) => !cluster.isElsewhere(id) || knows.some((one) => one.id === id));
+  const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All" : "All others"} know`;
+  const last = Math.max(...knows.map(({ round }) => round));
+  const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `since round ${last}` : "from the start"}.`;
+  return [h("h3", {}, `Last news: ${title}`), button, picture(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} ${how}`)];
+}
+
+/** A row for each round in which the news went on, with lines from teller to told, and how many know. */
+function picture(cluster, knows, label) {
+  const { ids } = cluster;
   const isDense = ids.length > 8;
-  const [gap, radius, step] = isDense ? [14, 5, 18] : [29, 11, 34];
+  const [gap, radius, step] = isDense ? [Math.min(22, 270 / ids.length), 5, 30] : [26, 11, 40];
   const rounds = [...new Set(knows.map(({ round }) => round))].sort((a, b) => a - b);
-  const x = (id) => 62 + ids.indexOf(id) * gap + radius;
+  const rowOf = (id) => rounds.indexOf(knows.find((one) => one.id === id)?.round);
+  const x = (id) => 60 + ids.indexOf(id) * gap + radius;
   const y = (row) => 14 + row * step;
-  const lines = knows.filter(({ by }) => ids.includes(by)).map(({ id, by, round }) => s("path", { class: "told", d: `M${x(by)} ${y(rounds.indexOf(round) - 1)}L${x(id)} ${y(rounds.indexOf(round))}` }));
-  const row = (round, i) => [s("text", { x: 0, y: y(i) + 4.5, class: "round" }, round ? `round ${round}` : "start"), ids.map((id) =>
-    !knows.some((one) => one.id === id && one.round <= round) ? !cluster.isElsewhere(id) && s("circle", { class: "unaware", cx: x(id), cy: y(i), r: isDense ? 2 : 4 })
-      : [s("circle", { cx: x(id), cy: y(i), r: radius, fill: colour(id) }),
-        isDense ? null : s("text", { x: x(id), y: y(i) + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, id)])];
-  const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === ids.length ? "All" : "All others"} know`;
-  const last = rounds.at(-1);
-  const count = knows.length < seen.length ? `${knows.length} of ${seen.length} know.` : `${all} ${last ? `since round ${last}` : "from the start"}.`;
-  return [h("h3", {}, `Last news: ${title}`),
-    s("svg", { class: "spread", width: 62 + ids.length * gap, height: y(rounds.length - 1) + 18, role: "img", "aria-label": `${title}. ${count}` }, lines, rounds.map(row)),
-    h("p", { class: "muted" }, `${count} ${how}`)];
+  const width = 60 + ids.length * gap + 20;
+  // News can pass through several nodes within one round: then the line is a bow.
+  const line = ({ id, by }) => (rowOf(by) === rowOf(id)
+    ? `M${x(by)} ${y(rowOf(id))}Q${(x(by) + x(id)) / 2} ${y(rowOf(id)) + step} ${x(id)} ${y(rowOf(id))}`
+    : `M${x(by)} ${y(rowOf(id) - 1)}L${x(id)} ${y(rowOf(id))}`);
+  const disc = (id, row) => {
+    if (rowOf(id) < 0 || rowOf(id) > row) return !cluster.isElsewhere(id) && s("circle", { class: "unaware", cx: x(id), cy: y(row), r: isDense ? 2 : 4 });
+    return [s("circle", { cx: x(id), cy: y(row), r: radius, fill: colour(id) }, s("title", {}, id)),
+      !isDense && s("text", { x: x(id), y: y(row) + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, id)];
+  };
+  const row = (round, i) => [s("text", { x: 0, y: y(i) + 4.5, class: "round" }, round ? `round ${round}` : "start"), ids.map((id) => disc(id, i)),
+    s("text", { x: width, y: y(i) + 4.5, class: "knowing", "text-anchor": "end" }, String(knows.filter((one) => one.round <= round).length))];
+  return s("svg", { class: "spread", width, height: y(rounds.length - 1) + 24, role: "img", "aria-label": label },
+    knows.filter(({ by }) => ids.includes(by)).map((one) => s("path", { class: "told", d: line(one) })), rounds.map(row));
 }

@@ -9,6 +9,8 @@ import { drawVersions, short } from "./versions.js";
 import { drawTrees } from "./trees.js";
 import { drawHints } from "./hints.js";
 import { drawGossip } from "./gossip.js";
+import { createRumours } from "./rumour.js";
+import { wholeRing } from "./whole-ring.js";
 import { consequence, drawQuorum, learn } from "./quorum.js";
 import { drawLog } from "./log.js";
 import { openMenu } from "./menu.js";
@@ -72,7 +74,7 @@ function welcome() {
     sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is down"),
     sign(h("span", { class: "chip old" }, "v1"), "an old copy: this node has missed something"),
     cluster.ids.some((id) => cluster.isElsewhere(id)) && sign(h("span", { class: "chip elsewhere" }, "elsewhere"), "a node in another process: what it holds is not seen here"),
-    sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches of keys, each with its owner’s colour`)));
+    sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches in their owners’ colours; each dot is a key`)));
 }
 
 const put = (value = $("value").value) => attempt(async () => {
@@ -357,6 +359,7 @@ function showTab(name) {
   page.tab = name;
   page.rounds = 0;
   render();
+  compareAll();
   if (name === "quorum") measure();
 }
 
@@ -381,7 +384,8 @@ function drawPanel() {
   if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: (dots) => { page.chosen = dots; render(); }, merge, canFollow });
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
-  if (page.tab === "gossip") drawGossip(panel, common);
+  if (page.tab === "trees") panel.prepend(wholeRing(cluster));
+  if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours.offer() });
   if (page.tab === "quorum") drawQuorum(panel, { cluster, configure });
   if (page.tab === "log") drawLog(panel, common);
   if (focused >= 0) panel.querySelectorAll("button, input")[focused]?.focus({ preventScroll: true });
@@ -389,8 +393,20 @@ function drawPanel() {
 
 /** Which nodes talk: a few rounds to show the idea, then only news. */
 function whisper() {
+  if (ui.rumours.isRunning) return;
   const isIdea = page.rounds++ < 4;
   ring.whisper(cluster.talks.filter(({ changed }) => changed || isIdea).map(({ from, to, changed }) => ({ from, to, isNews: changed })));
+}
+
+/** The whole ring is compared only while a person looks at the trees. */
+async function compareAll() {
+  if (page.isComparing) return;
+  page.isComparing = true;
+  const found = page.tab === "trees" ? await cluster.compareAll().catch(() => undefined) : undefined;
+  page.isComparing = false;
+  if (JSON.stringify(found) === JSON.stringify(cluster.wholeRing)) return;
+  cluster.wholeRing = found;
+  schedule();
 }
 
 /** Ages grow, and silence is told, also when nothing happens. */
@@ -405,6 +421,7 @@ function tick() {
     for (const part of document.querySelectorAll("main, .story, .tunables")) /** @type {HTMLElement} */ (part).inert = isSilent;
     if (!isSilent) render();
   }
+  if (!isSilent && !document.hidden) compareAll();
   if (!isSilent && !document.hidden && (page.tab === "hints" || page.tab === "gossip")) renderPanel();
 }
 
@@ -422,6 +439,8 @@ const until = async (check, seconds) => {
 const pause = (millis) => new Promise((resolve) => setTimeout(resolve, isStill() ? 0 : millis));
 const ui = {
   cluster,
+  get ring() { return ring; },
+  rumours: /** @type {any} */ (undefined),
   get key() { return page.key; },
   open: openKey,
   tab: showTab,
@@ -481,6 +500,7 @@ async function start() {
   }
   ring = createRing($("ring"), cluster, { pick: openKey, open: showMenu, power, cut });
   trace = createTrace($("trace"));
+  ui.rumours = createRumours({ cluster, ring, attempt, say, until });
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
   guide = createGuide(ui, createTours(ui));
   cluster.on(listen);

@@ -18,12 +18,14 @@ export function createRing(root, cluster, act) {
   root.append(below, list, above);
   const view = { key: "", next: /** @type {string[] | undefined} */ (undefined), shown: {}, turn: 0, moving: new Set(), about: "", size: geometry(root, cluster.ids) };
   const items = new Map();
+  const marks = s("g", { class: "marks" });
 
   new ResizeObserver(() => draw()).observe(root);
 
   function draw() {
     view.size = geometry(root, cluster.ids);
     drawBand();
+    drawMarks();
     drawLens();
     whenReleased(layers.links, drawLinks);
     drawNodes();
@@ -59,7 +61,16 @@ export function createRing(root, cluster, act) {
         const [cx, cy] = spot(cluster.keys.get(key));
         return s("circle", { cx, cy, r: 3, class: "dot", onclick: () => act.pick(key) }, s("title", {}, key));
       });
-    return [...paths, ...taken, ...dots];
+    return [...paths, ...taken, ...dots, marks];
+  }
+
+  /** Partitions whose replicas differ, and keys that the background has just written. */
+  function drawMarks() {
+    const { x, y, radius } = view.size;
+    const count = cluster.owners.length;
+    const differing = (cluster.wholeRing?.differing ?? []).map((p) => slice(x, y, radius + 2, radius + GAP - 1, p / count, (p + 1) / count));
+    const written = (cluster.workload?.running ? cluster.written : []).map((turn) => polar(x, y, radius - BAND - 8, turn));
+    marks.replaceChildren(...differing.map((d) => s("path", { class: "differs", d })), ...written.map(([cx, cy]) => s("circle", { class: "written", cx, cy, r: 6 })));
   }
 
   /** Where keys lie on the ring. More of them than the server tells of lie everywhere. */
@@ -278,7 +289,7 @@ export function createRing(root, cluster, act) {
   }
 
   return {
-    whisper,
+    whisper, about,
     enter(id) { view.entry = id; drawNodes(); },
     play, stop, sync, draw,
     /** Shows other owners than the present ones, or none. @param {string[]} [next] */

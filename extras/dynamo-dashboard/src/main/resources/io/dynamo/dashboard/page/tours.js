@@ -1,6 +1,8 @@
 // @ts-check
 // Stories that do what a person could do with the same buttons. What they say comes from what the nodes have answered.
 import { and } from "./requests.js";
+import { rumourTour } from "./rumour.js";
+import { whyRingTour } from "./why-ring.js";
 
 /** @param {any} ui what the page offers @returns {import("./guide.js").Tour[]} */
 export function createTours(ui) {
@@ -126,6 +128,8 @@ export function createTours(ui) {
         { button: () => "Mend the links", run: async () => { await ui.heal(); haveNoticed = await ui.believes([last()], (state) => state === "up"); }, title: () => (haveNoticed ? "They have found each other again" : "Not all of them have noticed yet"), text: () => "No one has to tell them. Each asks again by itself, at longer and longer intervals." },
       ],
     },
+    rumourTour(ui),
+    whyRingTour(ui),
     {
       id: "join",
       name: newNode,

@@ -69,6 +69,29 @@ class ClusterStatesTest {
         }
     }
 
+    @Test
+    void changeByGossip_reachesNoMember_untilGossipGetsThrough() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Address address = state(cluster, "a").members().get(0).address();
+            cluster.network.lose(message -> message.is(GossipMessage.class));
+
+            cluster.core("a").membership().changeByGossip(present -> present.moved("a", address));
+            cluster.time.run(TestCluster.SECOND.multipliedBy(2));
+
+            assertThat(List.of("a", "b", "c"))
+                    .extracting(id -> state(cluster, id).number())
+                    .containsExactly(1L, 0L, 0L);
+
+            // Without ballots, the voters cannot finish the change by themselves.
+            cluster.network.lose(message -> message.is(Ballot.class));
+            cluster.time.run(TestCluster.SECOND.multipliedBy(10));
+
+            assertThat(List.of("a", "b", "c"))
+                    .extracting(id -> state(cluster, id).number())
+                    .containsOnly(1L);
+        }
+    }
+
     /** The member was down while another one was removed and rejoined, and knows only of the removal. */
     @Test
     void memberWithAStaleState_doesNotStopARejoinedNode() {

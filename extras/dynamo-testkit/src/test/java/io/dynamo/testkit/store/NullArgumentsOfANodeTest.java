@@ -13,6 +13,7 @@ import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreQuorum;
 import io.dynamo.testkit.contract.NullArguments;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,8 @@ class NullArgumentsOfANodeTest {
             Reconciler.lastWriteWins(),
             UnaryOperator.class,
             UnaryOperator.identity(),
+            StoreQuorum.class,
+            new StoreQuorum("notes", 1, 1, 1),
             Consumer.class,
             (Consumer<Object>) ignored -> {});
 

@@ -1,0 +1,82 @@
+package io.dynamo.dashboard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.ClusterWatch;
+import io.dynamo.dashboard.model.EventLog;
+import io.javalin.http.Context;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+
+/** Starts news that travels by gossip alone (Dynamo §4.8.1). */
+final class GossipApi {
+
+    /**
+     * A change that only one node knows so far.
+     *
+     * @param number the number of the change, as in the cluster's state
+     */
+    private record Rumour(String node, String news, long number) {}
+
+    private final ClusterBackend backend;
+    private final ClusterWatch watch;
+    private final EventLog log;
+    private final RingApi ring;
+    private final String store;
+
+    GossipApi(ClusterBackend backend, ClusterWatch watch, EventLog log, RingApi ring, String store) {
+        this.backend = backend;
+        this.watch = watch;
+        this.log = log;
+        this.ring = ring;
+        this.store = store;
+    }
+
+    /** {@code POST /api/gossip}: one node changes R, and tells no other. */
+    Object start(Context ctx) {
+        JsonNode body = Input.object(ctx);
+        Input.onlyFields(body, List.of("node", "r"));
+        String asked = Input.text(body, "node").orElse("");
+        NodeAccess node = ring.known(asked)
+                .flatMap(backend::node)
+                .orElseThrow(() -> Problem.badInput("node", asked, "a node that is up"));
+        ClusterAdmin.Membership members = node.admin().members();
+        if (members.phase() != ClusterAdmin.Phase.STABLE) {
+            throw Problem.of(409, "Not now", "one change at a time: partitions are still moving")
+                    .exception();
+        }
+        StoreQuorum now = members.quorum(store);
+        int r = Input.number(body, "r", 1, now.n()).orElse(now.r());
+        if (r == now.r()) {
+            throw Problem.badInput("r", body.path("r").asText(), "1 to " + now.n() + ", except the present " + r);
+        }
+        long number = change(node, new StoreQuorum(store, now.n(), r, now.w()));
+        Rumour rumour = new Rumour(NodeIds.shown(ring.existing(asked)), "R = " + r, number);
+        log.add(
+                EventLog.Kind.NODE,
+                rumour.node() + " changes R to " + r + ", and leaves the news to gossip",
+                List.of(rumour.node()));
+        watch.news(rumour.news(), number);
+        return rumour;
+    }
+
+    private static long change(NodeAccess node, StoreQuorum wanted) {
+        try {
+            return node.inspect().changeByGossip(wanted).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw Problem.of(
+                            503,
+                            "Not confirmed",
+                            String.valueOf(
+                                    Objects.requireNonNullElse(e.getCause(), e).getMessage()))
+                    .exception();
+        }
+    }
+}
