@@ -63,6 +63,7 @@ public record Trace(
      * @param at when it was sent
      * @param took its transit time; zero if unknown
      * @param hintFor the owners for which the replica keeps the version (hinted handoff, §4.6); empty for an owner
+     * @param versions the dots of the versions that it carries, each as {@code actor:counter}; empty if unknown
      * @param lost whether it is known or assumed to have gone unanswered
      * @param detail details in words: the kind of answer, the reason for a refusal; may be empty
      */
@@ -73,6 +74,7 @@ public record Trace(
             String to,
             What what,
             List<String> hintFor,
+            List<String> versions,
             boolean lost,
             String detail) {
 

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.api.NodeEvent.Operation;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
@@ -57,9 +58,10 @@ abstract class CoordinatedRequest extends PendingRequest {
     }
 
     /** Records a read repair of a stale replica. */
-    final void repaired(Peer peer) {
+    final void repaired(Peer peer, VersionSet versions) {
         home.stats().repaired();
         if (recorder != null) {
+            recorder.sending(versions);
             recorder.sent(peer.id(), Trace.What.REPAIR, elapsedNanos(), List.of(), "");
         }
     }

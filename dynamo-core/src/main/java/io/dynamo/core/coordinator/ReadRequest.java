@@ -154,6 +154,9 @@ final class ReadRequest extends QuorumRequest {
         if (place >= answers.length) {
             answers = Arrays.copyOf(answers, place + 2);
         }
+        if (recorder != null) {
+            recorder.received(call.peer.id(), set);
+        }
         answers[place] = set;
         merged = merged.merge(set);
         return set.hasValue() ? Status.VALUE : set.isEmpty() ? Status.NOT_FOUND : Status.TOMBSTONE;
@@ -291,7 +294,7 @@ final class ReadRequest extends QuorumRequest {
             if (known == null || !call.isOwner || known.merge(merged) == known) {
                 continue;
             }
-            repaired(call.peer);
+            repaired(call.peer, merged);
             if (call.peer.isSelf()) {
                 if (home.owners().owns(key)) {
                     home.replica().merge(key, merged, store.policy(), failure -> {});

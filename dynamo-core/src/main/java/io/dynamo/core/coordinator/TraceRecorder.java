@@ -10,6 +10,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.VersionSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,7 @@ final class TraceRecorder {
     // Why the next message is sent, unless it is one of the request's first messages.
     private String reason = "";
     private String problem = "";
+    private VersionSet sending = VersionSet.EMPTY;
     private String coordinator;
 
     /** A message and its answer. */
@@ -43,6 +45,8 @@ final class TraceRecorder {
         final long sentNanos;
         final String detail;
         List<String> hintFor;
+        // A read gets them with its answer; any other message takes them along.
+        VersionSet versions = VersionSet.EMPTY;
         boolean isLost;
         // Another node sent it, and reported it before all replicas had answered.
         boolean isForeign;
@@ -73,6 +77,7 @@ final class TraceRecorder {
 
         private Trace.Message message(
                 long at, long until, String sender, String receiver, What kind, boolean lost, String more) {
+            boolean carries = kind == What.WRITE || kind == What.REPAIR || kind == What.ANSWER;
             return new Trace.Message(
                     Duration.ofNanos(at),
                     Duration.ofNanos(until - at),
@@ -80,6 +85,7 @@ final class TraceRecorder {
                     receiver,
                     kind,
                     List.copyOf(hintFor),
+ carries ? versions.versions().stream().map(version -> version.dot().toString()).toList() : List.of(),
                     lost,
                     more);
         }
@@ -109,9 +115,24 @@ final class TraceRecorder {
         reason = why;
     }
 
+    /** Records the versions that the next messages carry. */
+    void sending(VersionSet versions) {
+        sending = versions;
+    }
+
+    /** Records the versions in a replica's answer to a read. */
+    void received(String from, VersionSet versions) {
+        Exchange last = lastTo(from);
+        if (last != null) {
+            last.versions = versions;
+        }
+    }
+
     void sent(String to, What what, long nanos, List<String> hintFor, String detail) {
         String both = reason.isEmpty() || detail.isEmpty() ? reason + detail : reason + ", " + detail;
-        exchanges.add(new Exchange(self, to, what, nanos, hintFor, both));
+        Exchange exchange = new Exchange(self, to, what, nanos, hintFor, both);
+        exchange.versions = sending;
+        exchanges.add(exchange);
         reason = "";
     }
 

@@ -150,6 +150,9 @@ final class WriteRequest extends QuorumRequest {
     private void replicate(Dot minted, VersionSet all) {
         dot = minted;
         set = all;
+        if (recorder != null) {
+            recorder.sending(all);
+        }
         start(targetCount());
     }
 

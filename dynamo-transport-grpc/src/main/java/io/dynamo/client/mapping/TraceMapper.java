@@ -30,6 +30,7 @@ public final class TraceMapper {
                     .setTo(message.to())
                     .setWhat(TraceMessage.What.valueOf(PREFIX + message.what()))
                     .addAllHintFor(message.hintFor())
+                    .addAllVersions(message.versions())
                     .setLost(message.lost())
                     .setDetail(message.detail()));
         }
@@ -63,6 +64,7 @@ public final class TraceMapper {
                 message.getTo(),
                 Trace.What.valueOf(message.getWhat().name().substring(PREFIX.length())),
                 message.getHintForList(),
+ message.getVersionsList(),
                 message.getLost(),
                 message.getDetail());
     }

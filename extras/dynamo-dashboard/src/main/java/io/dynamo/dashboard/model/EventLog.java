@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the last 10,000 lines of the page's log. */
 public final class EventLog {
@@ -29,8 +30,9 @@ public final class EventLog {
      * @param id grows by one with each line
      * @param at milliseconds since 1970
      * @param nodes the nodes that the line is about
+     * @param traceId the trace of the request that the line is about
      */
-    public record Line(long id, long at, Kind kind, String text, List<String> nodes) {}
+    public record Line(long id, long at, Kind kind, String text, List<String> nodes, @Nullable Long traceId) {}
 
     private final Journal journal;
     private final Clock clock = Clock.systemUTC();
@@ -41,8 +43,16 @@ public final class EventLog {
         this.journal = journal;
     }
 
-    public synchronized void add(Kind kind, String text, List<String> nodes) {
-        Line line = new Line(++last, clock.millis(), kind, text, List.copyOf(nodes));
+    public void add(Kind kind, String text, List<String> nodes) {
+        add(kind, text, nodes, null);
+    }
+
+    void add(RequestTrace trace) {
+        add(Kind.REQUEST, Sentences.request(trace), List.of(trace.entry()), trace.id());
+    }
+
+    private synchronized void add(Kind kind, String text, List<String> nodes, @Nullable Long traceId) {
+        Line line = new Line(++last, clock.millis(), kind, text, List.copyOf(nodes), traceId);
         kept.addFirst(line);
         if (kept.size() > KEPT_MAX) {
             kept.removeLast();

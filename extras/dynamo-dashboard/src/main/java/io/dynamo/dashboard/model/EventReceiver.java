@@ -91,7 +91,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
                     roundTrips.add(trace);
                     if (isWatched) {
                         journal.append("trace", trace);
-                        log.add(Kind.REQUEST, Sentences.request(trace), List.of(trace.entry()));
+                        log.add(trace);
                     }
                 });
     }

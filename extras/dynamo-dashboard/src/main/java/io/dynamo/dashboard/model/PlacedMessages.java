@@ -93,6 +93,7 @@ final class PlacedMessages {
                         sent.from(),
                         sent.what() == What.READ ? What.ANSWER : What.ACK,
                         sent.hintFor(),
+List.of(),
                         true,
                         "")));
     }
@@ -121,6 +122,7 @@ final class PlacedMessages {
                 message.to(),
                 message.what(),
                 message.hintFor(),
+message.versions(),
                 isLost,
                 message.detail());
     }

@@ -47,9 +47,10 @@ public record RequestTrace(
      * @param took its time in flight; 0 if it was lost
      * @param what its kind, in lower case
      * @param hintFor the primaries for which the receiver stores the version
+     * @param versions the dots of the versions that it carries
      * @param lost whether it had not arrived when the coordinator stopped waiting
      */
-    record Step(long at, long took, String from, String to, String what, List<String> hintFor, boolean lost) {
+    record Step(long at, long took, String from, String to, String what, List<String> hintFor, List<String> versions, boolean lost) {
         static Step of(Message message, List<String> hintFor) {
             return new Step(
                     micros(message.at()),
@@ -58,6 +59,7 @@ public record RequestTrace(
                     NodeIds.shown(message.to()),
                     message.what().name().toLowerCase(Locale.ROOT),
                     NodeIds.shown(hintFor),
+message.versions(),
                     message.lost());
         }
     }

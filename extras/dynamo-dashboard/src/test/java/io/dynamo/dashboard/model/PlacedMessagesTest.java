@@ -23,7 +23,7 @@ class PlacedMessagesTest {
     /** The replica stores the version after 3 ms. The coordinator waits 50 ms and gets no acknowledgement. */
     @Test
     void undeliveredAnswer_isLost_andDoesNotCountAsAcknowledged() {
-        Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", What.WRITE, List.of(), true, "");
+        Message sent = new Message(Duration.ZERO, Duration.ZERO, "a", "b", What.WRITE, List.of(), List.of(), true, "");
         Trace trace =
                 new Trace("a", List.of("a", "b"), 2, 1, List.of(sent), Duration.ofMillis(1), Duration.ofMillis(50));
         Instant begun = Instant.EPOCH;
@@ -35,8 +35,8 @@ class PlacedMessagesTest {
 
         assertThat(placed.messages())
                 .containsExactly(
-                        new Step(0, 1_000, "A", "B", "write", List.of(), false),
-                        new Step(3_000, 0, "B", "A", "ack", List.of(), true));
+                        new Step(0, 1_000, "A", "B", "write", List.of(), List.of(), false),
+                        new Step(3_000, 0, "B", "A", "ack", List.of(), List.of(), true));
         assertThat(placed.replicas()).extracting(Replica::ok).containsExactly(false);
     }
 
@@ -46,8 +46,8 @@ class PlacedMessagesTest {
     void replicaTime_outsideTheRoundTrip_isShiftedAndKeepsItsLength(int servedMillis, int arrivedMicros) {
         Duration half = Duration.ofMillis(101).dividedBy(2);
         List<Message> messages = List.of(
-                new Message(Duration.ZERO, half, "a", "b", What.WRITE, List.of(), false, ""),
-                new Message(half, half, "b", "a", What.ACK, List.of(), false, ""));
+                new Message(Duration.ZERO, half, "a", "b", What.WRITE, List.of(), List.of(), false, ""),
+                new Message(half, half, "b", "a", What.ACK, List.of(), List.of(), false, ""));
         Duration end = Duration.ofMillis(101);
         Trace trace = new Trace("a", List.of("a", "b"), 2, 1, messages, end, end);
         RequestDone done = new RequestDone(

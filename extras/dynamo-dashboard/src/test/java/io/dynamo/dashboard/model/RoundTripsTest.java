@@ -30,8 +30,8 @@ class RoundTripsTest {
     }
 
     private static RequestTrace trace(String operation, String question, String answer, long there) {
-        Step sent = new Step(0, there, "A", "B", question, List.of(), false);
-        Step back = new Step(there, 0, "B", "A", answer, List.of(), false);
+        Step sent = new Step(0, there, "A", "B", question, List.of(), List.of(), false);
+        Step back = new Step(there, 0, "B", "A", answer, List.of(), List.of(), false);
         return new RequestTrace(
                 1, operation, "k", "A", true, "", "A", List.of("A", "B"), 2, 1, List.of(sent, back), there, there, 0);
     }

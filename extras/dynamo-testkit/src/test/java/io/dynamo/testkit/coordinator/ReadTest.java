@@ -238,6 +238,24 @@ class ReadTest {
         }
     }
 
+    @Test
+    void trace_namesTheVersionsThatEachMessageCarries() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.network.lose(message -> message.to().equals("a"));
+            Trace put = cluster.text("b").put("k", "one", Context.none(), Option.trace()).trace();
+            cluster.network.heal();
+            List<String> written = put.messages().get(0).versions();
+
+            Trace get = cluster.text("a").get("k", Option.r(3), Option.trace()).trace();
+
+            assertThat(written).hasSize(1);
+            assertThat(get.messages()).hasSize(6).allSatisfy(message -> {
+                boolean hasIt = message.what() == Trace.What.ANSWER && !message.from().equals("a");
+                assertThat(message.versions()).isEqualTo(hasIt ? written : List.of());
+            });
+        }
+    }
+
     private static List<String> answers(TestCluster cluster) {
         return cluster.text("a").get("k", Option.r(3), Option.trace()).trace().messages().stream()
                 .filter(message -> message.what() == Trace.What.ANSWER)
