@@ -1,6 +1,5 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.api.NodeEvent.Operation;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
@@ -8,6 +7,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

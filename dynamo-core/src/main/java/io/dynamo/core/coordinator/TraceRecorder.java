@@ -85,7 +85,11 @@ final class TraceRecorder {
                     receiver,
                     kind,
                     List.copyOf(hintFor),
- carries ? versions.versions().stream().map(version -> version.dot().toString()).toList() : List.of(),
+                    carries
+                            ? versions.versions().stream()
+                                    .map(version -> version.dot().toString())
+                                    .toList()
+                            : List.of(),
                     lost,
                     more);
         }

@@ -64,7 +64,7 @@ public final class TraceMapper {
                 message.getTo(),
                 Trace.What.valueOf(message.getWhat().name().substring(PREFIX.length())),
                 message.getHintForList(),
- message.getVersionsList(),
+                message.getVersionsList(),
                 message.getLost(),
                 message.getDetail());
     }

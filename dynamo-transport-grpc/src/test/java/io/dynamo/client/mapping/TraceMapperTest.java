@@ -15,7 +15,15 @@ class TraceMapperTest {
     void trace_withEveryKindOfMessage_survivesTheWire() {
         List<Trace.Message> messages = Arrays.stream(Trace.What.values())
                 .map(what -> new Trace.Message(
-                        Duration.ofNanos(1), Duration.ofNanos(2), "a", "b", what, List.of("c"), List.of("a1:2"), true, "why"))
+                        Duration.ofNanos(1),
+                        Duration.ofNanos(2),
+                        "a",
+                        "b",
+                        what,
+                        List.of("c"),
+                        List.of("a1:2"),
+                        true,
+                        "why"))
                 .toList();
         Trace trace = new Trace(
                 "a", List.of("a", "b", "c"), 2, 1, messages, Duration.ofNanos(1_234_567), Duration.ofNanos(7_654_321));

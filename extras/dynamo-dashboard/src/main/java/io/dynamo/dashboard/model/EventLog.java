@@ -32,7 +32,13 @@ public final class EventLog {
      * @param nodes the nodes that the line is about
      * @param traceId the trace of the request that the line is about
      */
-    public record Line(long id, long at, Kind kind, String text, List<String> nodes, @Nullable Long traceId) {}
+    public record Line(
+            long id,
+            long at,
+            Kind kind,
+            String text,
+            List<String> nodes,
+            @Nullable Long traceId) {}
 
     private final Journal journal;
     private final Clock clock = Clock.systemUTC();

@@ -93,7 +93,7 @@ final class PlacedMessages {
                         sent.from(),
                         sent.what() == What.READ ? What.ANSWER : What.ACK,
                         sent.hintFor(),
-List.of(),
+                        List.of(),
                         true,
                         "")));
     }
@@ -122,7 +122,7 @@ List.of(),
                 message.to(),
                 message.what(),
                 message.hintFor(),
-message.versions(),
+                message.versions(),
                 isLost,
                 message.detail());
     }

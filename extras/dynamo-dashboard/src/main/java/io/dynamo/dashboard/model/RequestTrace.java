@@ -50,7 +50,15 @@ public record RequestTrace(
      * @param versions the dots of the versions that it carries
      * @param lost whether it had not arrived when the coordinator stopped waiting
      */
-    record Step(long at, long took, String from, String to, String what, List<String> hintFor, List<String> versions, boolean lost) {
+    record Step(
+            long at,
+            long took,
+            String from,
+            String to,
+            String what,
+            List<String> hintFor,
+            List<String> versions,
+            boolean lost) {
         static Step of(Message message, List<String> hintFor) {
             return new Step(
                     micros(message.at()),
@@ -59,7 +67,7 @@ public record RequestTrace(
                     NodeIds.shown(message.to()),
                     message.what().name().toLowerCase(Locale.ROOT),
                     NodeIds.shown(hintFor),
-message.versions(),
+                    message.versions(),
                     message.lost());
         }
     }

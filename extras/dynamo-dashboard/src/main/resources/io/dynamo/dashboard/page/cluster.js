@@ -17,7 +17,11 @@ export class Refused extends Error {
   }
 }
 
+/** Hears of each request that changes something. */
+let onAction = (_) => {};
+
 async function ask(method, path, body) {
+  if (method !== "GET") onAction({ method, path, body });
   let response;
   try {
     response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : JSON.stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
@@ -34,6 +38,7 @@ const path = (key) => encodeURIComponent(key);
 export class Cluster {
   constructor() {
     this.listeners = new Set();
+    onAction = (call) => this.emit({ type: "action", call });
     this.ids = [];
     this.nodes = new Map();
     this.owners = [];
@@ -273,7 +278,9 @@ export class Cluster {
   }
 
   get(key, via) {
-    return this.finish("get", key, this.own(ask("GET", `data/${path(key)}${via ? `?node=${via}` : ""}`)), via);
+    const call = { method: "GET", path: `data/${path(key)}${via ? `?node=${via}` : ""}` };
+    onAction(call); // unlike the reads that the page makes for itself
+    return this.finish("get", key, this.own(ask(call.method, call.path)), via);
   }
 
   /** Brings answer and trace together, and passes both on as one story. */
@@ -388,6 +395,7 @@ export class Cluster {
     }
   }
 
+  trace(id) { return ask("GET", `traces/${id}`); }
   latency() { return ask("GET", "latency"); }
 
   // --- replicas

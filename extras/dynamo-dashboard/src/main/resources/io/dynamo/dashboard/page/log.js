@@ -1,19 +1,30 @@
 // @ts-check
 // What happened, newest first.
-import { h } from "./draw.js";
+import { h, whenReleased } from "./draw.js";
 
 const KINDS = { REQUEST: "Requests", NODE: "Nodes", REPAIR: "Repairs", GOSSIP: "Gossip" };
 const time = (at) => new Date(at).toLocaleTimeString("en-GB");
 const state = { kind: "All", text: "", paused: null };
 
 /** @param {HTMLElement} root */
-export function drawLog(root, { cluster, plain = false }) {
-  const draw = () => drawLog(root, { cluster, plain });
+export function drawLog(root, { cluster, recall, plain = false }) {
+  const draw = () => drawLog(root, { cluster, recall, plain });
   // The controls stay, as a person may be typing.
   if (!root.querySelector(".log")) root.replaceChildren(plain ? h("h2", {}, "What happened so far") : controls(cluster, draw), h("ol", { class: "log" }));
-  for (const button of root.querySelectorAll("button")) button.setAttribute("aria-pressed", String(button.textContent === state.kind || (button.textContent === "Pause" && !!state.paused)));
+  for (const button of root.querySelectorAll(".row button")) button.setAttribute("aria-pressed", String(button.textContent === state.kind || (button.textContent === "Pause" && !!state.paused)));
   const events = (state.paused ?? cluster.events).filter(({ kind, text }) => (state.kind === "All" || KINDS[kind] === state.kind) && text.toLowerCase().includes(state.text.toLowerCase())).slice(0, plain ? 6 : 100);
-  root.querySelector(".log").replaceChildren(...(events.length ? events.map(({ at, text }) => h("li", {}, h("time", {}, `${time(at)}`), text)) : [h("li", { class: "muted" }, "Nothing yet.")]));
+  const list = root.querySelector(".log");
+  whenReleased(list, () => {
+    const focused = list.querySelector(":focus")?.id;
+    list.replaceChildren(...(events.length ? events.map((event) => entry(event, recall)) : [h("li", { class: "muted" }, "Nothing yet.")]));
+    if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
+  });
+}
+
+/** A request can be replayed. */
+function entry(line, recall) {
+  const replay = () => h("button", { type: "button", class: "recall", id: `line-${line.id}`, title: "Replay this request", onclick: () => recall(line) }, line.text);
+  return h("li", {}, h("time", {}, time(line.at)), line.traceId ? replay() : line.text);
 }
 
 function controls(cluster, draw) {

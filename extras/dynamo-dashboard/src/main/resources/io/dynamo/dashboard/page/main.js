@@ -14,13 +14,18 @@ import { wholeRing } from "./whole-ring.js";
 import { consequence, drawQuorum, learn } from "./quorum.js";
 import { drawLog } from "./log.js";
 import { openMenu } from "./menu.js";
+import { createPlayer } from "./player.js";
+import { closeMessage, openMessage } from "./message.js";
+import { earlier } from "./earlier.js";
+import { drawCode, note } from "./code.js";
+import * as address from "./address.js";
 import { createMembers } from "./members.js";
 import { h, isStill, whenReleased } from "./draw.js";
 import { millis } from "./requests.js";
 
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
 const EXAMPLES = ["laptop", "mouse", "phone", "screen", "cable", "lamp"];
-const TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log" };
+const TABS = { versions: "Versions", hints: "Hints", trees: "Trees", gossip: "Gossip", quorum: "Quorum", log: "Log", code: "Code" };
 /** What the paper calls it. */
 const TERMS = { versions: "Vector clocks, §4.4", hints: "Hinted handoff, §4.6", trees: "Merkle trees, §4.7", gossip: "Gossip, §4.8", quorum: "N, R and W, §4.5", log: "" };
 const SILENCE = 5; // seconds without a word from the server, after which the page says so
@@ -30,7 +35,7 @@ const PAUSE = 5000; // milliseconds without a request of others, after which the
 const tall = matchMedia("(min-height: 940px) and (min-width: 1000px)");
 const cluster = new Cluster();
 const page = { key: "cart_42", chosen: /** @type {string[]} */ ([]), tab: "versions", panel: "", history: [], rounds: 0, pair: null, via: "", example: 0, playing: Promise.resolve(), opening: /** @type {Promise<any>} */ (Promise.resolve()), heard: 0, replays: 0, result: null, ownersSaid: "" };
-let ring, trace, guide, members;
+let player, ring, trace, guide, members;
 
 // --- what a person can do
 
@@ -47,6 +52,8 @@ async function attempt(run) {
 }
 
 const openKey = (key) => (page.opening = attempt(async () => {
+  ring.stop();
+  address.set({ key });
   page.key = key;
   $("key").value = key;
   await cluster.open(key);
@@ -66,7 +73,6 @@ function sayOwners() {
 
 function welcome() {
   trace.forget();
-  $("again").hidden = true;
   sayOwners();
   const sign = (look, text) => h("li", {}, h("span", { class: "sample" }, look), text);
   $("trace").replaceChildren(h("ul", { class: "legend" },
@@ -169,8 +175,9 @@ const heal = () => attempt(async () => {
 function listen(event) {
   if (event.type === "trace") replay(event.trace);
   if (event.type === "foreign" && event.trace.key === page.key) watch(event.trace);
-  if (event.type === "movement" && concerns(event.movement)) replay(event.movement);
+  if (event.type === "movement" && concerns(event.movement) && !player.isPaused) replay(event.movement);
   if (event.type === "gossip" && page.tab === "gossip") whisper();
+  if (event.type === "action") { note(event.call, cluster); schedule(); }
   if (event.type === "change") schedule();
   if (event.type === "reload") openKey(page.key);
 }
@@ -208,18 +215,17 @@ function schedule() {
 /** Makes a story the one that is shown. Returns how it ended, in words. */
 function take(story) {
   page.last = story;
-  $("again").hidden = isStill();
+  closeMessage();
   trace.show({ ok: true, list: cluster.ids, outcome: {}, ...story });
   return story.summary ? [story.summary.title, story.summary.text] : movementWords(story);
 }
 
 function replay(story) {
   const [title, text] = take(story);
-  const version = story.version?.name ?? story.found?.map(({ name }) => name).join(" ");
   say(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `In slow motion: it really took ${millis(story.micros)}.` : "In slow motion.");
   document.body.classList.add("replaying");
   page.isPlaying = story;
-  page.playing = ring.play(story, { version, millis: story.summary ? 2600 : 1500, frame: trace.frame }).then(() => {
+  page.playing = ring.play(story, { millis: story.summary ? 2600 : 1500, frame: trace.frame }).then(() => {
     if (page.isPlaying !== story) return;
     page.isPlaying = null;
     document.body.classList.remove("replaying");
@@ -227,6 +233,19 @@ function replay(story) {
     $("live").textContent = `${title}. ${text}`;
     render();
   });
+}
+
+/** Replays the request of a line in the log, on the ring of its key. */
+const recall = (line) => attempt(async () => {
+  const found = await cluster.trace(line.traceId);
+  if (found.key !== page.key) await pickKey(found.key);
+  $("said").scrollIntoView({ block: "nearest" });
+  replay(earlier(cluster, found, line));
+});
+
+function inspect(story, message, anchor) {
+  player.pause();
+  openMessage(cluster, story, message, anchor);
 }
 
 function movementWords({ kind, messages, count }) {
@@ -258,7 +277,7 @@ function render() {
   page.history = history;
   if (isNew) renderAfter();
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
-  if (tall.matches) drawLog($("so-far"), { cluster, plain: true });
+  if (tall.matches) drawLog($("so-far"), { cluster, recall, plain: true });
   guide.render();
   const keys = cluster.keys.size > KEYS_MAX ? cluster.spots : [...cluster.keys.keys()];
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
@@ -343,7 +362,7 @@ const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isElse
 function renderTabs() {
   const news = { versions: cluster.heads(page.key).length > 1, hints: cluster.hints().length > 0, trees: differs(), gossip: cluster.isAnyoneWrong() };
   if (!$("tabs").children.length) {
-    $("tabs").append(...Object.entries(TABS).map(([name, text]) => h("button", { type: "button", role: "tab", id: `tab-${name}`, "aria-controls": "panel", onclick: () => showTab(name), onkeydown: arrows }, text)));
+    $("tabs").append(...Object.entries(TABS).map(([name, text]) => h("button", { type: "button", role: "tab", id: `tab-${name}`, "aria-controls": "panel", onclick: () => pickTab(name), onkeydown: arrows }, text)));
   }
   for (const tab of $("tabs").children) {
     const name = tab.id.slice(4);
@@ -351,11 +370,16 @@ function renderTabs() {
     tab.tabIndex = name === page.tab ? 0 : -1;
     tab.classList.toggle("news", !!news[name]);
   }
-  $("term").textContent = TERMS[page.tab];
+  $("term").textContent = TERMS[page.tab] ?? "";
   $("panel").setAttribute("aria-labelledby", `tab-${page.tab}`);
 }
 
+// Back undoes what a person picks, but not each thing that a story opens.
+const pickTab = (tab) => { address.set({ tab }, { push: true }); showTab(tab); };
+const pickKey = (key) => { address.set({ key }, { push: true }); return openKey(key); };
+
 function showTab(name) {
+  address.set({ tab: name });
   page.tab = name;
   page.rounds = 0;
   render();
@@ -387,7 +411,8 @@ function drawPanel() {
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
   if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours.offer() });
   if (page.tab === "quorum") drawQuorum(panel, { cluster, configure });
-  if (page.tab === "log") drawLog(panel, common);
+  if (page.tab === "log") drawLog(panel, { cluster, recall });
+  if (page.tab === "code") drawCode(panel, common);
   if (focused >= 0) panel.querySelectorAll("button, input")[focused]?.focus({ preventScroll: true });
 }
 
@@ -488,6 +513,13 @@ const ui = {
 
 // --- start
 
+/** Shows the key and the tab that the address names. */
+async function followAddress(usualKey) {
+  const [key, tab] = [address.get("key") || usualKey, Object.hasOwn(TABS, address.get("tab")) ? address.get("tab") : "versions"];
+  if (key !== page.key || !cluster.places.has(key)) await openKey(key);
+  showTab(tab);
+}
+
 async function start() {
   $("value").value = JSON.stringify({ item: EXAMPLES[0] });
   try {
@@ -498,18 +530,18 @@ async function start() {
     setTimeout(start, 2000);
     return;
   }
-  ring = createRing($("ring"), cluster, { pick: openKey, open: showMenu, power, cut });
-  trace = createTrace($("trace"));
+  player = createPlayer($("player"), () => replay(page.last));
+  ring = createRing($("ring"), cluster, { pick: pickKey, open: showMenu, power, cut, inspect }, player);
+  trace = createTrace($("trace"), inspect);
   ui.rumours = createRumours({ cluster, ring, attempt, say, until });
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
   guide = createGuide(ui, createTours(ui));
   cluster.on(listen);
   tall.onchange = () => { if (tall.matches && page.tab === "log") page.tab = "versions"; render(); }; // the log has moved
-  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await openKey($("key").value); await put(); };
-  $("key").onchange = (event) => { if (event.target.value.trim()) openKey(event.target.value.trim()); };
+  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await put(); };
+  $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
   $("get").onclick = get;
-  $("again").onclick = () => replay(page.last);
   $("heal").onclick = heal;
   $("writing").onchange = () => work($("writing").checked, false);
   $("chaos").onchange = () => work(true, $("chaos").checked);
@@ -517,7 +549,9 @@ async function start() {
   document.body.classList.toggle("no-faults", !cluster.can.fail);
   document.querySelector(".story").hidden = !cluster.can.fail;
   await measure();
-  await openKey(cluster.can.write ? page.key : cluster.keys.keys().next().value ?? page.key);
+  const usualKey = cluster.can.write ? page.key : cluster.keys.keys().next().value ?? page.key;
+  await followAddress(usualKey);
+  address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);
   setInterval(() => { if (cluster.workload.running && !document.hidden) measure(); }, 5000);
   if (cluster.can.fail) guide.start();

@@ -1,7 +1,7 @@
 // @ts-check
 // Turns the trace of a request into a picture that people can follow, and into two sentences.
 
-/** @typedef {{at: number, took: number, from: string, to: string, what: string, hint?: string, lost?: boolean, isLate?: boolean, key?: string, text?: string}} Message */
+/** @typedef {{at: number, took: number, from: string, to: string, what: string, hint?: string, lost?: boolean, isLate?: boolean, key?: string, text?: string, sent?: any}} Message */
 
 export const millis = (micros) => `${(micros / 1000).toFixed(micros < 10_000 ? 1 : 0)} ms`;
 export const and = (words) => (words.length > 1 ? `${words.slice(0, -1).join(", ")} and ${words.at(-1)}` : words[0] ?? "");
@@ -15,7 +15,7 @@ function inOrder(messages) {
   for (const message of messages) {
     const came = placed.filter(({ to, ended }) => to === message.from && ended <= message.at);
     const at = Math.max(message.at, ...came.map(({ until }) => until));
-    placed.push({ ...message, at, until: at + Math.max(1, message.took), ended: message.at + message.took });
+    placed.push({ ...message, sent: message, at, until: at + Math.max(1, message.took), ended: message.at + message.took });
   }
   return placed;
 }
@@ -49,7 +49,8 @@ export function picture(trace, config) {
   const scale = stretch(placed, enough);
   const start = YOU;
   /** @type {Message[]} */
-  const messages = placed.filter(({ from, to }) => from !== to).map(({ at, until, ended, took, from, to, what, hintFor, lost }) => ({
+  const messages = placed.filter(({ from, to }) => from !== to).map(({ at, until, ended, took, from, to, what, hintFor, lost, sent }) => ({
+    sent, // as it was measured
     at: start + scale(at), took: Math.max(FLIGHT, scale(until) - scale(at)), from, to, lost,
     isLate: lost && back(what) && ended - took >= trace.doneAt, // then nobody waited for it any more
     what: what === "forward" ? (isRead ? "read" : "write") : what === "repair" ? "write" : what, hint: hintFor.length && !back(what) ? hintFor.join(", ") : undefined }));

@@ -1,6 +1,7 @@
 // @ts-check
 // The stage: the ring outside, the nodes inside, and what travels between them.
 import { chevron, colour, curve, h, isStill, onColour, polar, s, slice, whenReleased } from "./draw.js";
+import { carried } from "./message.js";
 
 const BAND = 10;
 const LENS = 26;
@@ -9,8 +10,8 @@ const DOTS_MAX = 500; // above it dots are one path, and no longer targets
 const CROSSES_MAX = 12; // above it they hide each other, and the lines say enough
 const CELL = 0.044; // of a turn, for each partition under the magnifier
 
-/** @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function}} act */
-export function createRing(root, cluster, act) {
+/** @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function, inspect: Function}} act @param {any} player */
+export function createRing(root, cluster, act, player) {
   const layers = Object.fromEntries(["band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
   const list = h("ul", { class: "nodes", "aria-label": "Nodes" });
   const below = s("svg", { "aria-hidden": "true" }, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
@@ -189,11 +190,9 @@ export function createRing(root, cluster, act) {
   }
 
   /** What is shown of the key becomes what is so. */
-  function sync(only) {
-    const now = cluster.holdings(view.key);
-    if (only) view.shown[only] = now[only];
-    else view.shown = now;
-    if (only) drawNode(only); else draw();
+  function sync() {
+    view.shown = cluster.holdings(view.key);
+    draw();
   }
 
   // --- movement
@@ -208,56 +207,58 @@ export function createRing(root, cluster, act) {
     return [between(inward(from)), between(1 - inward(to))];
   }
 
-  function packet(message, version) {
-    const stored = message.what === "write" || message.what === "answer";
-    const text = message.text ?? (message.hint ? `for ${message.hint}` : stored ? version ?? "" : "");
+  function packet(story, message) {
+    const names = carried(cluster, story, message).map(({ name }) => name).join(" ");
+    const text = message.text ?? (message.hint ? `for ${message.hint}` : names);
     const width = text ? text.length * 7.2 + 14 : 12;
     const shape = text
       ? [s("rect", { x: -width / 2, y: -11, width, height: 22, rx: 6 }), s("text", { y: 4.5, "text-anchor": "middle" }, text)]
       : [s("circle", { r: 5 })];
-    return s("g", { class: `packet ${message.what} ${message.hint ? "hint" : ""}`, visibility: "hidden" }, ...shape);
+    return s("g", { class: `packet ${message.what} ${message.hint ? "hint" : ""}`, visibility: "hidden", onclick: (event) => act.inspect(story, message, event.currentTarget) }, ...shape);
   }
 
   /** Plays what happened, slowly; `frame` hears how far it is, in microseconds. */
-  function play(story, { version = "", millis = 2200, frame = (_) => {} } = {}) {
-    stop();
-    // Watched again, it begins with what the nodes held before.
+  function play(story, { millis = 2200, frame = (_) => {} } = {}) {
+    player.stop();
+    // Watched again, it shows what the nodes held then.
     story.before ??= { ...view.shown };
-    view.shown = { ...story.before };
-    drawNodes();
-    const flights = story.messages.map((message) => ({ message, element: packet(message, version), landed: false }));
+    const isThere = (id) => id === "you" || cluster.ids.includes(id);
+    const flights = story.messages.filter(({ from, to }) => isThere(from) && isThere(to)).map((message) => ({ message, element: packet(story, message) }));
     layers.packets.replaceChildren(...flights.map(({ element }) => element));
-    const started = performance.now();
-    return new Promise((resolve) => {
-      const finish = () => { stopped(); layers.packets.replaceChildren(); layers.quorum.replaceChildren(); frame(Infinity); sync(); resolve(undefined); };
-      const stopped = () => { cancelAnimationFrame(view.frame); view.finish = null; };
-      const step = (now) => {
-        const t = ((now - started) / millis) * story.endAt;
-        if (t >= story.endAt + 100) { finish(); return; }
+    return player.play({
+      millis,
+      draw(part) {
+        const t = part * (story.endAt + 100);
         for (const flight of flights) fly(flight, t);
+        drawHoldings(story, t);
         drawQuorum(story, t);
         frame(t);
-        view.frame = requestAnimationFrame(step);
-      };
-      view.finish = finish;
-      if (isStill() || document.hidden) finish();
-      else view.frame = requestAnimationFrame(step);
+      },
+      end() {
+        layers.packets.replaceChildren();
+        layers.quorum.replaceChildren();
+        frame(Infinity);
+        sync();
+        story.after ??= { ...view.shown };
+      },
     });
   }
 
-  function stop() { view.finish?.(); }
+  /** A node shows what it held before, until a message lands that can change that. */
+  function drawHoldings(story, t) {
+    const after = story.after ?? cluster.holdings(view.key);
+    const reached = story.messages.filter(({ at, took, what, lost }) => at + took <= t && !lost && what !== "read").map(({ to }) => to);
+    const shown = Object.fromEntries(cluster.ids.map((id) => [id, (reached.includes(id) ? after : story.before)[id]]));
+    if (JSON.stringify(shown) === JSON.stringify(view.shown)) return;
+    view.shown = shown;
+    drawNodes();
+  }
 
-  function fly(flight, t) {
-    const { message, element } = flight;
+  function fly({ message, element }, t) {
     const part = (t - message.at) / message.took;
     const reach = message.lost ? 0.55 : 1;
     const shown = part >= 0 && part < (message.lost ? 1.6 : 1);
     element.setAttribute("visibility", shown ? "visible" : "hidden");
-    if (part >= 1 && !flight.landed) {
-      flight.landed = true;
-      if (!message.lost && message.to !== "you") sync(message.to);
-      if (!message.lost && message.what === "ack") sync(message.to);
-    }
     if (!shown) return;
     // A comparison has no direction: it is shown halfway.
     const eased = message.what === "compare" ? 0.5 : Math.min(1, part) ** 2 * (3 - 2 * Math.min(1, part)) * reach;
@@ -291,7 +292,7 @@ export function createRing(root, cluster, act) {
   return {
     whisper, about,
     enter(id) { view.entry = id; drawNodes(); },
-    play, stop, sync, draw,
+    play, stop: player.stop, sync, draw,
     /** Shows other owners than the present ones, or none. @param {string[]} [next] */
     preview(next) { view.next = next; drawBand(); },
     select(key) { view.key = key; sync(); },

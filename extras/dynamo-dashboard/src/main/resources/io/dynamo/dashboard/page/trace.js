@@ -1,30 +1,34 @@
 // @ts-check
 // One request, or one hand-over, as a sequence: a row for each who took part, time to the right.
 import { colour, onColour, s } from "./draw.js";
+import { purpose, route } from "./message.js";
 import { millis } from "./requests.js";
 
 const TOP = 22;
+const PLAYER = 28; // the height of the controls below the picture
 const SILENT = ["no answer", "out of reach"];
 const pen = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
 
-/** @param {HTMLElement} root */
-export function createTrace(root) {
+/** @param {HTMLElement} root @param {(story: any, message: any, anchor: Element) => void} inspect */
+export function createTrace(root, inspect) {
   let story = null;
   let clip = null;
   let head = null;
   let scale = (_) => 0;
   let right = 0;
+  let now = Infinity;
 
   function show(next) {
     story = next;
     const width = root.clientWidth;
     const rows = rowsOf(story);
-    const ROW = Math.max(22, Math.min(innerHeight >= 940 ? 36 : 29, (root.parentElement.clientHeight - 12 - TOP - 4) / rows.length));
+    const ROW = Math.max(22, Math.min(innerHeight >= 940 ? 36 : 29, (root.parentElement.clientHeight - PLAYER - 12 - TOP - 4) / rows.length));
     const height = TOP + rows.length * ROW + 4;
     const left = 46;
     pen.font = `600 13px ${getComputedStyle(root).fontFamily}`;
     const widest = Math.max(...rows.map((id) => pen.measureText(said(id)).width));
     right = width - Math.max(width < 480 ? 0 : 170, widest + 16);
+    root.parentElement.style.setProperty("--axis", `${right - left}px`);
     scale = (t) => left + (Math.min(t, story.endAt) / story.endAt) * (right - left);
     const y = (id) => TOP + rows.indexOf(id) * ROW + ROW / 2;
     clip = s("rect", { x: 0, y: 0, width, height });
@@ -32,12 +36,20 @@ export function createTrace(root) {
     const lanes = rows.map((id) => s("g", { class: id === "you" ? "" : `lane ${SILENT.includes(story.outcome?.[id]) ? "down" : ""}` },
       s("line", { class: "lane-line", x1: left - 8, x2: right, y1: y(id), y2: y(id) }),
       id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, id)]));
-    const arrows = story.messages.map((message) => arrow(message, scale, y));
+    const arrows = story.messages.map((message) => target(message, arrow(message, scale, y)));
     const quorum = story.quorumAt && story.ok ? moment(story, scale(story.quorumAt), height, left, right) : [];
     const words = rows.map((id) => s("text", { class: `outcome ${/keeps it/.test(said(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, said(id)));
-    const svg = s("svg", { width, height, role: "img", "aria-label": rows.map((id) => `${id}: ${said(id)}`).join("; ") },
+    const svg = s("svg", { width, height, role: "group", "aria-label": rows.map((id) => `${id}: ${said(id)}`).join("; ") },
       s("defs", {}, s("clipPath", { id: "until" }, clip)), s("text", { class: "subject", x: 0, y: 12 }, subject(story)), ...lanes, s("g", { "clip-path": "url(#until)" }, ...quorum, ...arrows), head, ...words);
     root.replaceChildren(svg);
+    frame(now);
+  }
+
+  /** Makes an arrow a button that shows what its message carried. */
+  function target(message, drawing) {
+    const open = (event) => inspect(story, message, event.currentTarget);
+    const press = (event) => { if (event.key === "Enter" || event.key === " ") { event.preventDefault(); open(event); } };
+    return s("g", { class: "sent", role: "button", tabindex: 0, "aria-label": `${route(message)}: ${purpose(story, message)}`, onclick: open, onkeydown: press }, drawing);
   }
 
   function said(id) {
@@ -48,6 +60,7 @@ export function createTrace(root) {
 
   /** How far the slow replay is, in microseconds. */
   function frame(t) {
+    now = t;
     if (!clip) return;
     const over = t >= story.endAt;
     clip.setAttribute("width", over ? "4000" : scale(t));
@@ -62,7 +75,7 @@ export function createTrace(root) {
   return { show, frame, forget };
 }
 
-const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", handoff: "Handed over", repair: "Repaired" })[kind];
+const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", delete: "Delete", handoff: "Handed over", repair: "Repaired" })[kind];
 
 function rowsOf({ messages, outcome = {}, list = [] }) {
   const part = new Set([...messages.flatMap(({ from, to }) => [from, to]), ...Object.keys(outcome)]);
@@ -81,7 +94,7 @@ function arrow(message, scale, y) {
   const tip = [0.45, -0.45].map((by) => `${x2 - 7 * Math.cos(angle + by)} ${y2 - 7 * Math.sin(angle + by)}`);
   const back = what === "ack" || what === "answer" || what === "done" || what === "refused";
   return s("g", { class: `arrow ${back ? "back" : ""} ${hint ? "hint" : ""} ${lost ? "lost" : ""}` },
-    s("line", { x1, y1, x2, y2 }),
+    s("polyline", { class: "hit", points: [x1, y1, x2, y2].join() }), s("line", { x1, y1, x2, y2 }),
     isLate ? null : lost ? s("path", { d: `M${x2 - 4} ${y2 - 4}l8 8m0-8l-8 8` }) : s("path", { d: `M${tip[0]}L${x2} ${y2}L${tip[1]}` }));
 }
 

@@ -242,7 +242,9 @@ class ReadTest {
     void trace_namesTheVersionsThatEachMessageCarries() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> message.to().equals("a"));
-            Trace put = cluster.text("b").put("k", "one", Context.none(), Option.trace()).trace();
+            Trace put = cluster.text("b")
+                    .put("k", "one", Context.none(), Option.trace())
+                    .trace();
             cluster.network.heal();
             List<String> written = put.messages().get(0).versions();
 
@@ -250,7 +252,8 @@ class ReadTest {
 
             assertThat(written).hasSize(1);
             assertThat(get.messages()).hasSize(6).allSatisfy(message -> {
-                boolean hasIt = message.what() == Trace.What.ANSWER && !message.from().equals("a");
+                boolean hasIt =
+                        message.what() == Trace.What.ANSWER && !message.from().equals("a");
                 assertThat(message.versions()).isEqualTo(hasIt ? written : List.of());
             });
         }

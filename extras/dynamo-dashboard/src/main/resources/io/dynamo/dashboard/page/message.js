@@ -1,0 +1,54 @@
+// @ts-check
+// One message, closely: what it was for, what it carried, and when.
+import { h, token } from "./draw.js";
+import { millis } from "./requests.js";
+
+/** Who sent a message to whom. */
+export const route = ({ from, to }) => `${from === "you" ? "You" : from} to ${to}`;
+
+/** What a message is for, in a sentence. */
+export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost }) {
+  if (from === "you") return `Your ${kind} request.`;
+  if (to === "you") return what === "refused" ? "The request has failed." : kind === "get" ? "The result of the read." : "The write has succeeded.";
+  if (what === "compare") return `They compared their hash trees: ${text} differed.`;
+  if (kind === "handoff") return what === "ack" ? `${from} has stored ${key}, so ${to} can drop its hint.` : `${from} hands over ${key}, which it kept for ${to}.`;
+  if (sent?.what === "forward") return `${from} passes the request on, for ${to} to coordinate.`;
+  if (sent?.what === "repair") return `Read repair: ${to} had answered with less than this.`;
+  if (what === "read") return `${from} asks for the versions that ${to} holds.`;
+  if (what === "write") return hint ? `${to} is asked to keep this for ${hint}.` : `${to} is asked to store this.`;
+  if (what === "answer") return lost ? `${from} has answered.` : sent.versions.length ? `${from} holds this.` : `${from} holds nothing of this key.`;
+  return what === "ack" ? `${from} confirms the write.` : `${from} refuses.`;
+}
+
+function timing({ sent, lost, isLate }) {
+  if (!sent) return "";
+  const fate = isLate ? "Nobody waited for it any more." : lost ? "It was lost, or too slow." : sent.took ? `It took ${millis(sent.took)}.` : "";
+  return `Sent after ${millis(sent.at)}. ${fate}`;
+}
+
+/** The versions in a message. Between a person and a node they are those of the request or of its result. */
+export function carried(cluster, story, { from, to, sent }) {
+  if (from === "you" || sent?.what === "forward") return story.version ? [story.version] : [];
+  return to === "you" ? story.found ?? [] : cluster.versionsOf(story.key, sent?.versions ?? []);
+}
+
+/** Opens the card of a message beside the element that stands for it. @param {Element} anchor */
+export function openMessage(cluster, story, message, anchor) {
+  const card = /** @type {HTMLElement} */ (document.getElementById("message"));
+  const who = (id) => (id === "you" ? "You" : token(id));
+  const versions = carried(cluster, story, message);
+  const unknown = (message.sent?.versions.length ?? 0) - versions.length;
+  card.replaceChildren(
+    h("h3", { "aria-label": route(message) }, who(message.from), " → ", who(message.to)),
+    h("p", { class: "purpose" }, purpose(story, message)),
+    ...versions.map(({ name, value, deleted }) => h("div", { class: "carried" }, h("span", { class: "chip" }, name), deleted ? "deleted" : h("code", {}, value))),
+    h("p", {}, unknown > 0 && `The page does not know ${unknown} of its versions. `, timing(message)));
+  card.togglePopover(true);
+  const box = anchor.getBoundingClientRect();
+  const { top, bottom } = anchor.closest(".trace-box")?.getBoundingClientRect() ?? box; // the sequence stays in sight
+  const isBelow = bottom + card.offsetHeight + 20 < innerHeight;
+  card.style.left = `${Math.max(12, Math.min(box.left + (box.width - card.offsetWidth) / 2, innerWidth - card.offsetWidth - 12))}px`;
+  card.style.top = `${Math.max(12, isBelow ? bottom + 4 : top - card.offsetHeight - 8)}px`;
+}
+
+export const closeMessage = () => document.getElementById("message")?.togglePopover(false);
