@@ -49,10 +49,9 @@ class WholeClusterPageIT extends PageFixture {
             page.selectOption("#tour", "ring");
             next(page);
             assertThat(page.locator("#caption h2"))
-                    .hasText(Pattern.compile("Hash mod 6 would move 2\\d\\d of 256 partitions: 8\\d % .*"));
+                    .hasText(Pattern.compile("Hash mod 6 would move 2\\d\\d of 256 partitions \\(8\\d %\\)"));
             next(page);
-            assertThat(page.locator("#caption h2"))
-                    .hasText("The ring would move 42 of 256 partitions: 16 % of the ring");
+            assertThat(page.locator("#caption h2")).hasText("The ring would move 42 of 256 partitions (16 %)");
             assertThat(page.locator(".band .taken")).hasCount(1);
             page.click("#tab-hints");
             assertThat(page.locator(".band .taken")).hasCount(0);

@@ -8,7 +8,7 @@ export function whyRingTour(ui) {
   let next = [];
   let newcomer = "";
   const moving = () => next.flatMap((to, partition) => (to === cluster.owners[partition] ? [] : [{ from: cluster.owners[partition], to }]));
-  const share = () => `${moving().length} of ${cluster.partitions} partitions: ${Math.round((100 * moving().length) / cluster.partitions)} % of the ring`;
+  const share = () => `${moving().length} of ${cluster.partitions} partitions (${Math.round((100 * moving().length) / cluster.partitions)} %)`;
   const betweenOld = () => moving().filter(({ to }) => to !== newcomer).length;
   const first = () => cluster.ids[0];
   let shown = new AbortController();
