@@ -39,6 +39,8 @@ class WholeClusterPageIT extends PageFixture {
             assertThat(source).isIn("B", "C", "D");
             assertThat(page.locator("#caption h2")).hasText("E heard it from " + source);
             assertThat(page.locator("#panel .told")).hasCount(4);
+            page.click("#tab-code");
+            assertThat(page.locator("#panel")).containsText("changeByGossip(new StoreQuorum(\"data\", 3, 2, 2))");
         });
     }
 

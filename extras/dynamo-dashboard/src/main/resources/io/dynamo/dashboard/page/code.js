@@ -34,6 +34,10 @@ function java({ method, path, body }, cluster) {
     const { n, r, w } = { ...cluster.config, ...body };
     return `node.admin().change(new StoreQuorum("data", ${n}, ${Math.min(r, n)}, ${Math.min(w, n)}));`;
   }
+  if (route === "gossip") {
+    const { n, w } = cluster.config;
+    return `cluster.node(${node(body.node)}).inspect().changeByGossip(new StoreQuorum("data", ${n}, ${body.r}, ${w}));`;
+  }
   const owner = cluster.primaries(body?.key).find((id) => cluster.isUp(id));
   return route === "merkle/compare" && body?.key && owner ? `cluster.node(${node(owner)}).inspect().compareNow(${cluster.partitionOf(body.key)});` : "";
 }
