@@ -35,6 +35,7 @@ final class EmbeddedCluster implements LocalCluster {
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
     private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
+    private final int founders;
     private final DynamoConfig config;
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new CopyOnWriteArrayList<>();
@@ -42,7 +43,8 @@ final class EmbeddedCluster implements LocalCluster {
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
 
-    private EmbeddedCluster(DynamoConfig config) {
+    private EmbeddedCluster(int founders, DynamoConfig config) {
+        this.founders = founders;
         this.config = config;
     }
 
@@ -50,7 +52,7 @@ final class EmbeddedCluster implements LocalCluster {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalArgumentException("nodes = " + nodes + "; allowed: 1 to " + NODES_MAX);
         }
-        EmbeddedCluster cluster = new EmbeddedCluster(config);
+        EmbeddedCluster cluster = new EmbeddedCluster(nodes, config);
         try {
             cluster.openAll(nodes);
             return cluster;
@@ -112,7 +114,16 @@ final class EmbeddedCluster implements LocalCluster {
 
     /** Returns the settings with the addresses that were bound. */
     private NodeSettings withMembers(NodeSettings settings) {
-        return settings.with(settings.cluster().with(members));
+        return settings.with(settings.cluster().with(configured(settings.nodeId())));
+    }
+
+    /** Returns the members that a node is configured with. A founder that has seen no change knows its cluster by them. */
+    private List<Member> configured(String id) {
+        return numberOf(id) < founders ? List.copyOf(members).subList(0, founders) : members;
+    }
+
+    private static int numberOf(String id) {
+        return id.charAt(0) - 'a';
     }
 
     /** Returns the configuration of one node: its own id, port and directory, and everything else shared. */
@@ -257,7 +268,7 @@ final class EmbeddedCluster implements LocalCluster {
         DynamoConfig own = configOf(id, List.of(), number).with("transport.type", transport());
         int seeds = 0;
         for (EmbeddedNode node : running.values()) {
-            Member seed = members.get(node.id().charAt(0) - 'a');
+            Member seed = members.get(numberOf(node.id()));
             own = own.with("cluster.seeds." + seeds++, seed.address());
         }
         NodeOpener opener = NodeOpener.prepare(own, network);

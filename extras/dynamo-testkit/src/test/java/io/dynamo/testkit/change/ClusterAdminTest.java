@@ -67,6 +67,22 @@ class ClusterAdminTest {
     }
 
     @Test
+    @Tag("deep")
+    void node_thatWasDownWhenTheFirstJoinBegan_canBeRestarted() {
+        try (LocalCluster cluster = DynamoNode.local(3)) {
+            cluster.kill("b");
+            CompletableFuture<DynamoNode> added = CompletableFuture.supplyAsync(cluster::add);
+            org.awaitility.Awaitility.await()
+                    .until(() -> cluster.node("a").admin().members().phase() == Phase.COPYING);
+
+            DynamoNode b = cluster.restart("b");
+
+            awaitMembers(b, 4);
+            assertThat(added.join().id()).isEqualTo("d");
+        }
+    }
+
+    @Test
     void stuckChange_failsWhenItsNodeIsClosed() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             cluster.kill("b");
