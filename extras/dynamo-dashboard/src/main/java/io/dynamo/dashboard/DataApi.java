@@ -228,7 +228,7 @@ final class DataApi {
         backend.watch(key);
     }
 
-    /** Returns the requested node, or the first running node of the key's preference list. */
+    /** Returns the requested node, unless it is leaving; otherwise the first of the key's preference list that serves. */
     private String entry(String key, Optional<String> asked) {
         if (asked.isPresent()) {
             String id =
@@ -236,11 +236,13 @@ final class DataApi {
             if (backend.isElsewhere(id)) {
                 throw Problem.badInput("node", NodeIds.shown(id), "a node of this process");
             }
-            node(id);
-            return id;
+            if (!backend.leaving().contains(id)) {
+                node(id);
+                return id;
+            }
         }
         return ring.place(key).preferenceList().stream()
-                .filter(id -> backend.node(id).isPresent())
+                .filter(backend::serves)
                 .findFirst()
                 .orElseThrow(ClusterBackend::noNodeRunning);
     }

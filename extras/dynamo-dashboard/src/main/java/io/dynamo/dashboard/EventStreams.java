@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the journal to the open pages as server-sent events. Each page has its own queue and thread, so that a slow
  * page delays neither other pages nor the cluster. A page whose queue is full is disconnected, and reconnects.
+ *
+ * <p>A browser opens six connections to a server, for all its tabs together. So only the first few pages keep theirs;
+ * each further page gets what it has missed, and is told to ask again.
  */
 final class EventStreams implements AutoCloseable {
 
-    private static final int PAGES_MAX = 32;
+    private static final int STREAMS_MAX = 3;
     private static final int QUEUE_MAX = 20_000;
     private static final int BATCH_MAX = 500;
     private static final long BEAT_SECONDS = 2;
@@ -33,17 +36,20 @@ final class EventStreams implements AutoCloseable {
         this.journal = journal;
     }
 
-    /** Serves one page until it disconnects. */
+    /** Serves one page. */
     void accept(SseClient client) {
-        if (closed || streams.size() >= PAGES_MAX) {
-            client.close();
-            return;
-        }
         Stream stream = new Stream(client);
-        streams.add(stream);
-        client.keepAlive();
-        client.onClose(stream::end);
-        stream.thread.start();
+        if (admit(stream)) {
+            client.keepAlive();
+            client.onClose(stream::end);
+            stream.thread.start();
+        } else {
+            stream.catchUp();
+        }
+    }
+
+    private synchronized boolean admit(Stream stream) {
+        return !closed && streams.size() < STREAMS_MAX && streams.add(stream);
     }
 
     /** Waits for the threads: a thread that outlived the server would keep trying to end its request. */
@@ -101,6 +107,17 @@ final class EventStreams implements AutoCloseable {
                 client.close();
                 streams.remove(this);
             }
+        }
+
+        /** Sends the events so far, and disconnects. */
+        void catchUp() {
+            begin();
+            journal.forget(this);
+            while (!queue.isEmpty()) {
+                send(queue.poll());
+            }
+            client.sendEvent("later", "[]");
+            client.close();
         }
 
         /** A page that has missed more events than the journal keeps must reload its state. */

@@ -139,6 +139,9 @@ final class MembersApi implements AutoCloseable {
     private synchronized Plan begin(Context ctx, MemberChange change, String doing, String done, Runnable work) {
         Plan plan = plan(change);
         String node = plan.node();
+        if (change.kind() != MemberChange.Kind.JOIN) {
+            backend.leaving().add(change.node());
+        }
         watch.begin(node + " is " + doing);
         log.add(Kind.NODE, node + " is " + doing + ": " + plan.copies() + " replicas are copied", List.of(node));
         changes.execute(() -> {
@@ -148,6 +151,7 @@ final class MembersApi implements AutoCloseable {
             } catch (RuntimeException e) {
                 end = node + " is not " + doing + " any more: " + e.getMessage();
                 LOG.warn("{}", end, e);
+                backend.leaving().remove(change.node());
             }
             log.add(Kind.NODE, end, List.of(node));
             watch.end(end);

@@ -39,6 +39,7 @@ final class InProcessCluster implements ClusterBackend {
     private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, EventSubscription> subscriptions = new ConcurrentHashMap<>();
     private final WatchedKeys watched = new WatchedKeys();
+    private final Set<String> leaving = ConcurrentHashMap.newKeySet();
 
     private InProcessCluster(LocalCluster cluster, ClusterFaults faults, String storage) {
         this.cluster = cluster;
@@ -103,6 +104,11 @@ final class InProcessCluster implements ClusterBackend {
     @Override
     public List<String> ids() {
         return List.copyOf(ids);
+    }
+
+    @Override
+    public Set<String> leaving() {
+        return leaving;
     }
 
     @Override

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -45,6 +47,7 @@ final class ProcessCluster implements ClusterBackend {
     private final ClusterFaults faults = new ClusterFaults();
     private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
     private final WatchedKeys watched = new WatchedKeys();
+    private final Set<String> leaving = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeProcess> processes = new ConcurrentSkipListMap<>();
     private volatile String joining = "";
 
@@ -166,22 +169,19 @@ final class ProcessCluster implements ClusterBackend {
 
     /** Sends a setting to all running nodes. A node that goes down meanwhile gets it when it returns. */
     private void broadcast(Consumer<NodeControl> setting) {
-        for (NodeProcess node : runningProcesses()) {
+        for (String id : ids()) {
             try {
-                setting.accept(node.control());
+                running(id).ifPresent(node -> setting.accept(node.control()));
             } catch (ProblemException e) {
-                if (node.isRunning()) {
+                if (serves(id)) {
                     throw e;
                 }
             }
         }
     }
 
-    private List<NodeProcess> runningProcesses() {
-        return ids().stream()
-                .flatMap(id -> Optional.ofNullable(processes.get(id)).stream())
-                .filter(NodeProcess::isRunning)
-                .toList();
+    private Optional<NodeProcess> running(String id) {
+        return Optional.ofNullable(processes.get(id)).filter(NodeProcess::isRunning);
     }
 
     @Override
@@ -195,10 +195,13 @@ final class ProcessCluster implements ClusterBackend {
     }
 
     @Override
+    public Set<String> leaving() {
+        return leaving;
+    }
+
+    @Override
     public Optional<NodeAccess> node(String id) {
-        return Optional.ofNullable(processes.get(id))
-                .filter(NodeProcess::isRunning)
-                .map(NodeProcess::access);
+        return running(id).map(NodeProcess::access);
     }
 
     @Override
@@ -226,7 +229,7 @@ final class ProcessCluster implements ClusterBackend {
             bringUpToDate(node);
         } else {
             // If all nodes are down, there is no peer to wait for.
-            start(id, runningProcesses().isEmpty() ? config.with("cluster.ready-timeout", "1ms") : config);
+            start(id, serving().isEmpty() ? config.with("cluster.ready-timeout", "1ms") : config);
             awaitOpen(id);
         }
     }

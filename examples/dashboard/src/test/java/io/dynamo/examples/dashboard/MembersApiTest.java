@@ -27,6 +27,30 @@ class MembersApiTest {
         }
     }
 
+    /** A node stops by itself once it has left, so no request may depend on it by then. */
+    @Test
+    @Tag("deep")
+    void reads_whileTheirNodeLeaves_areAnswered() {
+        try (DashboardServer server =
+                DashboardServer.start(InProcessCluster.open(4, "memory", DynamoConfig.empty()), 0)) {
+            readsWhileTheFirstNodeLeaves(new ApiClient(server.port()));
+        }
+    }
+
+    static void readsWhileTheFirstNodeLeaves(ApiClient api) {
+        String id = api.get("/api/cluster").text("/nodes/0/id");
+        assertThat(api.put("/api/data/read", "1").status()).isEqualTo(200);
+        assertThat(api.delete("/api/nodes/" + id).status()).isEqualTo(202);
+
+        Answer read = api.get("/api/data/read?node=" + id);
+        assertThat(read.text("/coordinator")).isNotEqualTo(id);
+        while (read.status() == 200) {
+            read = api.get("/api/data/read?node=" + id);
+        }
+
+        assertThat(read.text("/detail")).startsWith("node = " + id + "; allowed:");
+    }
+
     @Test
     void plan_countsTheCopiesOfTheShownStoreOnly() {
         DynamoConfig config = DynamoConfig.empty().with("stores.data.n", 1).with("stores.other.n", 5);

@@ -66,6 +66,13 @@ class ProcessModeIT {
     }
 
     @Test
+    void reads_whileTheirNodeLeaves_areAnswered(@TempDir Path temporary) throws IOException {
+        try (DashboardProcess dashboard = new DashboardProcess(4, temporary)) {
+            MembersApiTest.readsWhileTheFirstNodeLeaves(new ApiClient(dashboard.port()));
+        }
+    }
+
+    @Test
     void clicks_killPauseCutHealAndGrow(@TempDir Path temporary) throws IOException {
         List<String> faults = new ArrayList<>();
         try (TestBrowser browser = TestBrowser.launch();

@@ -51,7 +51,7 @@ class QuorumApiTest {
         assertThat(asked.status()).as(asked.json().toPrettyString()).isEqualTo(202);
         assertThat(asked.json()).hasToString("{\"n\":3,\"r\":1,\"w\":2}");
         Answer cluster = api.get("/api/cluster");
-        assertThat(cluster.text("/members/change")).isEqualTo("Partitions get other owners");
+        assertThat(cluster.text("/members/change")).isEqualTo("The ring is changing");
         assertThat(cluster.text("/members/news")).doesNotContain("N = 4");
         api.post("/api/nodes/C/revive", "");
         eventually()

@@ -5,6 +5,7 @@ import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,14 +31,25 @@ public interface ClusterBackend extends AutoCloseable {
     /** Returns a node; empty while it is down or paused. */
     Optional<NodeAccess> node(String id);
 
-    /** Returns the nodes that are running. */
-    default List<NodeAccess> running() {
-        return ids().stream().flatMap(id -> node(id).stream()).toList();
+    /** Returns the mutable set of the nodes that are leaving, or have left. */
+    Set<String> leaving();
+
+    /** Returns whether a node takes requests. One that is leaving does not, because it stops without notice. */
+    default boolean serves(String id) {
+        return !leaving().contains(id) && node(id).isPresent();
     }
 
-    /** Returns a running node, for questions that all nodes answer alike. */
+    /** Returns the nodes that take requests. */
+    default List<NodeAccess> serving() {
+        return ids().stream()
+                .filter(this::serves)
+                .flatMap(id -> node(id).stream())
+                .toList();
+    }
+
+    /** Returns a node that takes requests, for questions that all nodes answer alike. */
     default NodeAccess anyNode() {
-        return ids().stream().flatMap(id -> node(id).stream()).findFirst().orElseThrow(ClusterBackend::noNodeRunning);
+        return serving().stream().findFirst().orElseThrow(ClusterBackend::noNodeRunning);
     }
 
     /** Returns the exception for a request that finds all nodes down. */

@@ -75,6 +75,11 @@ public final class RunningNodes<V> implements ClusterBackend {
     }
 
     @Override
+    public Set<String> leaving() {
+        return Set.of();
+    }
+
+    @Override
     public Optional<NodeAccess> node(String id) {
         return Optional.ofNullable(refresh().get(id)).map(one -> new EmbeddedAccess<>(one.node(), store));
     }

@@ -15,9 +15,9 @@ public final class Input {
 
     private Input() {}
 
-    /** Returns the key of the path. */
+    /** Returns the key of the path. A URL cannot name {@code .} and {@code ..}, so they come with a tilde in front. */
     public static String key(io.javalin.http.Context ctx) {
-        return key("key", ctx.pathParam("key"));
+        return key("key", ctx.pathParam("key").replaceFirst("^~(~*\\.\\.?)\\z", "$1"));
     }
 
     public static String key(String field, String key) {

@@ -161,11 +161,11 @@ public final class Workload implements AutoCloseable {
     }
 
     private NodeAccess anyNode() {
-        List<NodeAccess> running = backend.running();
-        if (running.isEmpty()) {
+        List<NodeAccess> serving = backend.serving();
+        if (serving.isEmpty()) {
             throw ClusterBackend.noNodeRunning();
         }
-        return running.get(ThreadLocalRandom.current().nextInt(running.size()));
+        return serving.get(ThreadLocalRandom.current().nextInt(serving.size()));
     }
 
     private MeasuredSetting measured() {

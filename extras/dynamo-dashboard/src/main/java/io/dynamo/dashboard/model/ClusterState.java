@@ -48,6 +48,7 @@ public record ClusterState(
      *
      * @param up whether it runs and is not paused; for a node elsewhere, whether it answers a node of this process
      * @param elsewhere whether it runs in another process, so that its data and its view are unknown
+     * @param leaving whether it is being removed; other nodes then take its requests
      * @param partitions how many partitions it owns
      * @param beliefs its view of the other members, by id; empty if it cannot be asked
      * @param hints how many keys it stores for each unreachable primary
@@ -59,6 +60,7 @@ public record ClusterState(
             boolean up,
             boolean elsewhere,
             boolean paused,
+            boolean leaving,
             long diskDelayMillis,
             int partitions,
             Map<String, Belief> beliefs,

@@ -108,7 +108,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
     public Optional<Layout> layout() {
-        backend.running().stream()
+        backend.serving().stream()
                 .flatMap(node -> ask(() -> new Layout(
                                 node.inspect().placement(), node.admin().members()))
                         .stream())
@@ -126,7 +126,7 @@ public final class ClusterWatch implements AutoCloseable {
         StoreQuorum wanted = new StoreQuorum(store, next.n(), next.r(), next.w());
         ClusterAdmin admin = backend.anyNode().admin();
         CompletableFuture<Membership> change = admin.change(wanted).toCompletableFuture();
-        BooleanSupplier isUsed = () -> backend.running().stream()
+        BooleanSupplier isUsed = () -> backend.serving().stream()
                 .allMatch(node -> node.admin().members().quorum(store).equals(wanted));
         await(() -> change.isDone() || isUsed.getAsBoolean() || isWaiting(admin), CONFIGURED_LIMIT);
         change.handle((done, why) -> Optional.ofNullable(why))
@@ -231,7 +231,7 @@ public final class ClusterWatch implements AutoCloseable {
                         number,
                         members.map(now -> now.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
-                        isMoving ? "Partitions get other owners" : change,
+                        isMoving ? "The ring is changing" : change,
                         can.join() ? backend.nextId().map(NodeIds::shown).orElse("") : "",
                         number <= newsUntil ? news : "",
                         gossip.informed()),
@@ -331,6 +331,7 @@ public final class ClusterWatch implements AutoCloseable {
                         : view.isPresent(),
                 isElsewhere,
                 backend.isPaused(id),
+                backend.leaving().contains(id),
                 backend.faults().disk(id).toMillis(),
                 Collections.frequency(owners, id),
                 believed,

@@ -5,6 +5,7 @@ import { and, handoff, named, picture, repair } from "./requests.js";
 const KEYS_MAX = 60; // keys that are kept in detail, and as many that others write
 const LINES_MAX = 400;
 const RETRY = 1000; // milliseconds, before a stream that was refused is asked for again
+const POLL = 150; // milliseconds, before a stream that the server cannot keep open is asked for again
 const SPOTS = 1000; // of the ring; keys at the same one could not be told apart
 
 /** @typedef {{dot: string, name: string, value: string, deleted: boolean, coordinator: string, clock: Record<string, number>, parents: string[], at: number, context?: string}} Version */
@@ -28,12 +29,14 @@ async function ask(method, path, body) {
   } catch {
     throw new Refused({ status: 0, detail: "The dashboard does not answer." });
   }
-  const answer = await response.json();
+  // A proxy, or the server for a malformed path, does not answer in JSON.
+  const answer = await response.json().catch(() => { throw new Refused({ status: 0, detail: `The answer, with status ${response.status}, cannot be read.` }); });
   if (!response.ok) throw new Refused(answer);
   return answer;
 }
 
-const path = (key) => encodeURIComponent(key);
+/** A URL cannot name the keys `.` and `..`, so they get a tilde in front. */
+const path = (key) => encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
 
 export class Cluster {
   constructor() {
@@ -135,7 +138,11 @@ export class Cluster {
       for (const event of JSON.parse(message.data)) this.receive(event);
       this.emit({ type: "change" });
     });
-    stream.addEventListener("reload", () => this.reload().then(() => this.emit({ type: "reload" }), () => {}));
+    stream.addEventListener("later", () => { stream.close(); setTimeout(() => this.follow(), POLL); });
+    stream.addEventListener("reload", () => {
+      stream.close();
+      this.reload().then(() => { this.follow(); this.emit({ type: "reload" }); }, () => setTimeout(() => this.follow(), RETRY));
+    });
     // A browser connects again by itself, but not after a refusal, for example by a proxy.
     stream.addEventListener("error", () => { if (stream.readyState === EventSource.CLOSED) setTimeout(() => this.follow(), RETRY); });
   }
@@ -359,6 +366,7 @@ export class Cluster {
   isUp(id) { return !!this.nodes.get(id)?.up; }
   /** In another process: what such a node holds and believes is not known here. */
   isElsewhere(id) { return !!this.nodes.get(id)?.elsewhere; }
+  isLeaving(id) { return !!this.nodes.get(id)?.leaving; }
   isPaused(id) { return !!this.nodes.get(id)?.paused; }
   get slowDisks() { return this.ids.filter((id) => this.nodes.get(id).diskDelayMillis); }
   link(a, b) { return [a, b].sort().join(" "); }
@@ -413,7 +421,7 @@ export class Cluster {
     const state = JSON.stringify([key, a, b, holdings[a]?.versions, holdings[b]?.versions, this.isUp(a), this.isUp(b)]);
     if (this.compared?.state !== state) {
       this.compared = { state, levels: [], keys: [], keyCount: 0, exchange: null };
-      ask("GET", `merkle?key=${path(key)}&a=${a}&b=${b}`).then(({ levels, keys, keyCount, exchanges }) => {
+      ask("GET", `merkle?key=${encodeURIComponent(key)}&a=${a}&b=${b}`).then(({ levels, keys, keyCount, exchanges }) => {
         if (this.compared.state !== state) return;
         this.compared = { state, levels, keys, keyCount, exchange: exchanges.at(-1) };
         this.emit({ type: "change" });

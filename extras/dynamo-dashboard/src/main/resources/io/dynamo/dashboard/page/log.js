@@ -12,11 +12,12 @@ export function drawLog(root, { cluster, recall, plain = false }) {
   // The controls stay, as a person may be typing.
   if (!root.querySelector(".log")) root.replaceChildren(plain ? h("h2", {}, "What happened so far") : controls(cluster, draw), h("ol", { class: "log" }));
   for (const button of root.querySelectorAll(".row button")) button.setAttribute("aria-pressed", String(button.textContent === state.kind || (button.textContent === "Pause" && !!state.paused)));
-  const events = (state.paused ?? cluster.events).filter(({ kind, text }) => (state.kind === "All" || KINDS[kind] === state.kind) && text.toLowerCase().includes(state.text.toLowerCase())).slice(0, plain ? 6 : 100);
+  const isWanted = ({ kind, text }) => (state.kind === "All" || KINDS[kind] === state.kind) && text.toLowerCase().includes(state.text.toLowerCase());
+  const events = (plain ? cluster.events : (state.paused ?? cluster.events).filter(isWanted)).slice(0, 100);
   const list = root.querySelector(".log");
   whenReleased(list, () => {
     const focused = list.querySelector(":focus")?.id;
-    list.replaceChildren(...(events.length ? events.map((event) => entry(event, recall)) : [h("li", { class: "muted" }, "Nothing yet.")]));
+    list.replaceChildren(...(events.length ? events.map((event) => entry(event, recall)) : [h("li", { class: "muted" }, cluster.events.length ? "No line matches." : "Nothing yet.")]));
     if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
   });
 }

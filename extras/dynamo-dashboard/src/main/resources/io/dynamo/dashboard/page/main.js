@@ -19,7 +19,7 @@ import { closeMessage, openMessage } from "./message.js";
 import { earlier } from "./earlier.js";
 import { drawCode, note } from "./code.js";
 import * as address from "./address.js";
-import { createMembers } from "./members.js";
+import { changeWords, createMembers } from "./members.js";
 import { h, isStill, whenReleased } from "./draw.js";
 import { millis } from "./requests.js";
 
@@ -61,7 +61,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
   page.pair = null;
   page.chosen = cluster.heads(key).map(({ dot }) => dot);
   ring.select(key);
-  welcome();
+  sayOwners();
   render();
 }));
 
@@ -71,9 +71,9 @@ function sayOwners() {
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
-function welcome() {
+function showLegend() {
   trace.forget();
-  sayOwners();
+  closeMessage();
   const sign = (look, text) => h("li", {}, h("span", { class: "sample" }, look), text);
   $("trace").replaceChildren(h("ul", { class: "legend" },
     sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
@@ -205,7 +205,7 @@ function schedule() {
   page.drawing = true;
   setTimeout(() => {
     page.drawing = false;
-    if (page.result && !page.isPlaying) { const [title, text] = take(words(page.result)); say(title, text); }
+    if (page.result && !page.isPlaying) { const [title, text] = take(words(page.result)); headline(title, text); }
     page.result = null;
     refresh();
     if (!document.hidden) render();
@@ -222,14 +222,14 @@ function take(story) {
 
 function replay(story) {
   const [title, text] = take(story);
-  say(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `In slow motion: it really took ${millis(story.micros)}.` : "In slow motion.");
+  headline(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `In slow motion: it really took ${millis(story.micros)}.` : "In slow motion.");
   document.body.classList.add("replaying");
   page.isPlaying = story;
   page.playing = ring.play(story, { millis: story.summary ? 2600 : 1500, frame: trace.frame }).then(() => {
     if (page.isPlaying !== story) return;
     page.isPlaying = null;
     document.body.classList.remove("replaying");
-    say(title, text);
+    headline(title, text);
     $("live").textContent = `${title}. ${text}`;
     render();
   });
@@ -257,7 +257,16 @@ function movementWords({ kind, messages, count }) {
     : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, "They compared their hash trees, and went down to what was different."];
 }
 
+/** Says something that has no picture. The last picture belongs to the last headline, so it goes, even while it plays. */
 function say(title, text) {
+  page.isPlaying = null;
+  document.body.classList.remove("replaying");
+  ring.stop();
+  showLegend();
+  headline(title, text);
+}
+
+function headline(title, text) {
   page.ownersSaid = "";
   $("said").replaceChildren(h("h2", {}, title), h("p", {}, text));
 }
@@ -265,6 +274,7 @@ function say(title, text) {
 // --- drawing
 
 function render() {
+  if (page.via && (!cluster.ids.includes(page.via) || cluster.isLeaving(page.via))) ui.via("");
   if (page.ownersSaid && page.ownersSaid !== cluster.primaries(page.key).join()) sayOwners();
   renderHealth();
   renderTunables();
@@ -277,7 +287,8 @@ function render() {
   page.history = history;
   if (isNew) renderAfter();
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
-  if (tall.matches) drawLog($("so-far"), { cluster, recall, plain: true });
+  $("so-far").hidden = page.tab === "log";
+  if (tall.matches && page.tab !== "log") drawLog($("so-far"), { cluster, recall, plain: true });
   guide.render();
   const keys = cluster.keys.size > KEYS_MAX ? cluster.spots : [...cluster.keys.keys()];
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
@@ -293,7 +304,7 @@ function renderHealth() {
   const cuts = cluster.cuts.size;
   const disks = cluster.slowDisks;
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
-  const { change } = cluster.members;
+  const change = changeWords(cluster);
   const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", waits].filter(Boolean);
   $("health").textContent = parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
@@ -537,7 +548,7 @@ async function start() {
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
   guide = createGuide(ui, createTours(ui));
   cluster.on(listen);
-  tall.onchange = () => { if (tall.matches && page.tab === "log") page.tab = "versions"; render(); }; // the log has moved
+  tall.onchange = render;
   $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await put(); };
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };

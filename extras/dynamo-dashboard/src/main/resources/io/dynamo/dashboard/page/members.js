@@ -3,16 +3,24 @@
 import { token } from "./draw.js";
 import { and } from "./requests.js";
 
-const LIMIT = 600; // seconds; a change waits for nodes that are down
+/** The change of members that is under way, in words; empty if there is none. It needs every member but a dead one that is removed. */
+export function changeWords(cluster) {
+  const { ids, members: { change } } = cluster;
+  const isCutOff = (id) => ids.some((other) => cluster.cuts.has(cluster.link(id, other))) && !ids.some((other) => other !== id && cluster.reaches(id, other));
+  const awaited = ids.filter((id) => (cluster.isUp(id) ? isCutOff(id) : !cluster.isLeaving(id)));
+  return change && awaited.length ? `${change}, and waits for ${and(awaited)}` : change;
+}
 
 /** @param {HTMLButtonElement} button the one that adds a node @param {any} page */
 export function createMembers(button, { cluster, ring, attempt, say, until }) {
   let looks = 0;
+  let planned = Promise.resolve(undefined);
 
   /** Shows on the ring what would move if a node were removed, or else if the next one were added. */
   async function preview(id = "") {
     const look = ++looks;
-    const plan = await cluster.plan(id).catch(() => undefined);
+    planned = planned.then(() => (cluster.members.change ? undefined : cluster.plan(id).catch(() => undefined)));
+    const plan = await planned;
     if (look === looks) ring.preview(plan?.owners);
     return plan;
   }
@@ -34,21 +42,22 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
   /** Follows a change to its end. */
   const follow = (ask, begun, ended) => attempt(async () => {
     looks++;
+    await planned; // once the change has begun, a plan is refused
     const plan = await ask();
     ring.preview(plan.owners);
     say(...begun(plan));
-    await until(() => !cluster.members.change, LIMIT);
+    await until(() => !cluster.members.change, Infinity);
     hide();
     say(...ended(plan));
     return plan;
   });
 
   const add = () => follow(() => cluster.add(),
-    (plan) => [`${plan.node} is joining`, `It takes ${count(plan)}, some from each node. Reads and writes go on.`],
+    (plan) => [changeWords(cluster) || `${plan.node} is joining`, `It takes ${count(plan)}, some from each node. Reads and writes go on.`],
     (plan) => (cluster.ids.includes(plan.node) ? [`${plan.node} has joined`, `It has taken ${count(plan)}. The others stay where they were.`] : [`${plan.node} could not join`, "The log says why."]));
 
   const remove = (id) => follow(() => cluster.remove(id),
-    (plan) => [`${id} is leaving`, `${and(plan.moves.map(({ to }) => to))} take over its ${count(plan)}. Reads and writes go on.`],
+    (plan) => [changeWords(cluster) || `${id} is leaving`, `${and(plan.moves.map(({ to }) => to))} take over its ${count(plan)}. Reads and writes go on.`],
     () => (cluster.ids.includes(id) ? [`${id} could not leave`, "The log says why."] : [`${id} has left`, "The others have all its keys."]));
 
   function render() {

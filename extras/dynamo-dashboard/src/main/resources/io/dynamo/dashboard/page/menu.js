@@ -40,7 +40,7 @@ export function openMenu(id, page) {
     canCut && isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Mend its links"),
     canCut && !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Cut it off"),
     canCut && !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
-    write && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
+    write && !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
     join && members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove for good"), id),
   ].filter(Boolean));
   const box = ring.disc(id).getBoundingClientRect();

@@ -8,6 +8,7 @@ const LENS = 26;
 const GAP = 9;
 const DOTS_MAX = 500; // above it dots are one path, and no longer targets
 const CROSSES_MAX = 12; // above it they hide each other, and the lines say enough
+const CHIPS_MAX = 3; // at one node; above it they are counted
 const CELL = 0.044; // of a turn, for each partition under the magnifier
 
 /** @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function, inspect: Function}} act @param {any} player */
@@ -172,11 +173,11 @@ export function createRing(root, cluster, act, player) {
     item.classList.toggle("down", !up);
     item.classList.toggle("entry", view.entry === id);
     const chips = cluster.isElsewhere(id) ? [h("span", { class: "chip elsewhere" }, "elsewhere")] : [
-      ...own.map(({ name }) => h("span", { class: `chip ${old ? "old" : own.length > 1 ? "sibling" : ""}` }, name)),
-      ...(hint ? [h("span", { class: "chip hint" }, `${hint.versions.map(({ name }) => name).join(" ")} for ${hint.for.join(", ")}`)] : []),
+      ...few(own).map((name) => h("span", { class: `chip ${old ? "old" : own.length > 1 ? "sibling" : ""}` }, name)),
+      ...(hint ? [h("span", { class: "chip hint" }, `${few(hint.versions).join(" ")} for ${hint.for.join(", ")}`)] : []),
     ];
     item.querySelector(".chips").replaceChildren(...chips);
-    const holds = chips.map((chip) => chip.textContent).join(", ");
+    const holds = (own.length ? own.map(({ name }) => name) : chips.map((chip) => chip.textContent)).join(", ");
     const more = cluster.isElsewhere(id) ? ", in another process" : holds ? `, holds ${holds}` : "";
     item.querySelector(".disc").setAttribute("aria-label", `Node ${id}, ${up ? "up" : "down"}${more}`);
     const power = item.querySelector(".power");
@@ -257,7 +258,8 @@ export function createRing(root, cluster, act, player) {
   function fly({ message, element }, t) {
     const part = (t - message.at) / message.took;
     const reach = message.lost ? 0.55 : 1;
-    const shown = part >= 0 && part < (message.lost ? 1.6 : 1);
+    const isBetweenMembers = [message.from, message.to].every((id) => id === "you" || items.has(id)); // a node may have left since
+    const shown = isBetweenMembers && part >= 0 && part < (message.lost ? 1.6 : 1);
     element.setAttribute("visibility", shown ? "visible" : "hidden");
     if (!shown) return;
     // A comparison has no direction: it is shown halfway.
@@ -269,7 +271,7 @@ export function createRing(root, cluster, act, player) {
 
   /** Around the coordinator: one piece for each answer that is needed, filled as they come. */
   function drawQuorum(story, t) {
-    if (!story.coordinator || !story.ok || t < story.start) { layers.quorum.replaceChildren(); return; }
+    if (!items.has(story.coordinator) || !story.ok || t < story.start) { layers.quorum.replaceChildren(); return; }
     const need = story.kind === "put" ? story.config.w : story.config.r;
     const have = story.acks.filter(({ at }) => at <= t).length;
     const [x, y] = view.size.at(story.coordinator);
@@ -300,6 +302,8 @@ export function createRing(root, cluster, act, player) {
     disc: (id) => items.get(id)?.querySelector(".disc"),
   };
 }
+
+const few = (versions) => (versions.length > CHIPS_MAX ? [`${versions.length} versions`] : versions.map(({ name }) => name));
 
 function geometry(root, ids) {
   const { width, height } = root.getBoundingClientRect();

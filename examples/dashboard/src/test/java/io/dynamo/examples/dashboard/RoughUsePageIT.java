@@ -1,0 +1,172 @@
+package io.dynamo.examples.dashboard;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.api.DynamoConfig;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Uses the page in ways that no story does. The deep tier runs a sample. */
+@Tag("nightly")
+class RoughUsePageIT extends PageFixture {
+
+    @AfterEach
+    void pagesHadNoErrors() {
+        assertThat(faults).isEmpty();
+    }
+
+    private static BrowserContext window(int width, int height) {
+        return browser.context(width, height, ColorScheme.LIGHT, ReducedMotion.REDUCE);
+    }
+
+    private static DashboardServer ownCluster() {
+        return DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
+    }
+
+    private static void choose(Page page, String node, String item) {
+        page.click(".disc >> text=" + node);
+        page.click("#menu >> text=" + item);
+    }
+
+    @Test
+    void removedNode_thatTookTheRequests_freezesNeitherReplaysNorRequests() {
+        try (DashboardServer own = ownCluster();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
+            Page page = open(context, own);
+            choose(page, "D", "Send my requests here");
+            page.click("#put");
+            assertThat(page.locator("#said h2")).containsText("v1 is stored");
+            new ApiClient(own.port()).delete("/api/nodes/D");
+            assertThat(page.locator("#health")).hasText("All 4 nodes are up");
+
+            page.click("#again");
+            assertThat(page.locator("#said h2")).hasText("Put cart_42");
+            assertThat(page.locator("#said h2")).containsText("v1 is stored");
+            page.click("#put");
+            assertThat(page.locator("#said h2")).containsText("v2 is stored");
+        }
+    }
+
+    @Test
+    void join_whileANodeIsDown_saysWhomItWaitsFor() {
+        try (DashboardServer own = ownCluster();
+                BrowserContext context = window(1280, 800)) {
+            Page page = open(context, own);
+            page.click("[aria-label='Kill B']");
+            assertThat(page.locator("#said h2")).hasText("B is down");
+
+            page.click("#add");
+            assertThat(page.locator("#said h2")).hasText("F is joining, and waits for B");
+            assertThat(page.locator("#health")).containsText("F is joining, and waits for B");
+
+            page.click("[aria-label='Revive B']");
+            assertThat(page.locator("#health")).hasText("All 6 nodes are up");
+        }
+    }
+
+    /** A browser opens six connections to a server, for all its tabs together. */
+    @Test
+    @Tag("deep")
+    void sevenTabs_allFollowTheCluster() {
+        try (BrowserContext context = window(1280, 800)) {
+            List<Page> tabs = Stream.generate(() -> open(context)).limit(7).toList();
+
+            tabs.get(6).click("[aria-label='Kill B']");
+
+            tabs.forEach(tab -> assertThat(tab.locator("#health")).hasText("B is down"));
+        }
+    }
+
+    @Test
+    void keysThatAreDots_areWrittenLikeAnyOther() {
+        List<String> keys = List.of("..", ".", "~..");
+        try (BrowserContext context = window(1280, 800)) {
+            Page page = open(context);
+            for (String key : keys) {
+                page.fill("#key", key);
+                page.click("#put");
+                assertThat(page.locator(".flag text")).hasText(key);
+                assertThat(page.locator("#panel .version.live")).hasText("v1");
+            }
+        }
+        assertThat(new ApiClient(server.port()).get("/api/data").at("/keys").findValuesAsText("key"))
+                .containsAll(keys);
+    }
+
+    @Test
+    void newHeadline_takesTheDiagramOfTheLastRequestAway() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
+            Page page = open(context);
+            page.click("#put");
+            assertThat(page.locator("#trace > svg")).isVisible();
+
+            page.click("[aria-label='Kill B']");
+
+            assertThat(page.locator("#said h2")).hasText("B is down");
+            assertThat(page.locator("#trace .legend")).isVisible();
+            assertThat(page.locator("body")).not().hasClass(Pattern.compile("replaying"));
+            assertThat(page.locator("#said h2")).hasText("B is down");
+        }
+    }
+
+    @Test
+    void manySiblings_leaveTheDiscsInPlace() {
+        ApiClient api = new ApiClient(server.port());
+        String owner = api.get("/api/ring/key/many").texts("/preferenceList").get(0);
+        try (BrowserContext context = window(1280, 800)) {
+            Page page = open(context);
+            page.fill("#key", "many");
+            page.press("#key", "Tab");
+            BoundingBox before = page.locator(".disc >> text=" + owner).boundingBox();
+
+            for (int i = 0; i < 7; i++) {
+                api.put("/api/data/many", Integer.toString(i));
+            }
+
+            assertThat(page.locator("[aria-label$='v6, v7']")).hasCount(3);
+            assertThat(page.locator(".disc >> text=" + owner).boundingBox().x).isEqualTo(before.x);
+        }
+    }
+
+    @Test
+    void quorumTable_ofFiveReplicas_fitsItsPanel() {
+        try (DashboardServer own = DashboardServer.start(
+                        InProcessCluster.open(5, "memory", DynamoConfig.empty().with("stores.data.n", 5)), 0);
+                BrowserContext context = window(1280, 800)) {
+            Page page = open(context, own);
+            page.click("#tab-quorum");
+            assertThat(page.locator(".setting")).hasCount(25);
+            for (int width : List.of(1280, 1000, 390)) {
+                page.setViewportSize(width, 800);
+                assertThat(page.locator("#panel").evaluate("panel => panel.scrollWidth - panel.clientWidth"))
+                        .as("cut off at a width of %d", width)
+                        .isEqualTo(0);
+            }
+        }
+    }
+
+    @Test
+    void log_inATallWindow_canBeSearched() {
+        try (BrowserContext context = window(1440, 1000)) {
+            Page page = open(context);
+            page.click("[aria-label='Kill C']");
+            assertThat(page.locator("#so-far li").first()).isVisible();
+
+            page.click("#tab-log");
+            page.fill("#panel input[type=search]", "no line says this");
+
+            assertThat(page.locator("#panel .log li")).hasCount(1);
+            assertThat(page.locator("#so-far")).isHidden();
+        }
+    }
+}
