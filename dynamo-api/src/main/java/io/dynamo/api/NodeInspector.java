@@ -1,5 +1,6 @@
 package io.dynamo.api;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -59,6 +60,15 @@ public interface NodeInspector {
      * @throws IllegalArgumentException if there is no such partition
      */
     CompletionStage<Long> compareNow(int partition);
+
+    /**
+     * Keeps this node from starting its regular comparisons of a partition, so that a difference can be examined before it
+     * is repaired. Call it on every owner. It does not affect {@link #compareNow} or a recovery, and ends with a restart.
+     *
+     * @param time how long, from now, at most a day; zero resumes the comparisons
+     * @throws IllegalArgumentException if there is no such partition, or the time is out of range
+     */
+    void postponeComparisons(int partition, Duration time);
 
     /**
      * Changes N, R and W as {@link ClusterAdmin#change} does, but announces the result to no other member. They learn

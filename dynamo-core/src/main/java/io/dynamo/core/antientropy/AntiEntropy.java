@@ -99,6 +99,11 @@ public final class AntiEntropy implements PartitionListener {
         scheduler.compareNow(partition, done);
     }
 
+    /** Starts no regular exchange of a partition for the given time. */
+    public void postpone(int partition, long nanos) {
+        scheduler.postpone(partition, nanos);
+    }
+
     /** Recovers the incomplete partitions after a loss of data, however long that takes. */
     public void recover() {
         recovery.begin(partitions);

@@ -15,7 +15,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -39,6 +41,7 @@ final class ExchangeScheduler {
     private final RandomGenerator random;
     private final Deque<Request> requested = new ArrayDeque<>();
     private final List<Exchange> running = new ArrayList<>();
+    private final Map<Integer, Long> postponedUntilNanos = new TreeMap<>();
     private Timetable timetable = new Timetable();
     private long armedNanos = Long.MAX_VALUE;
     private boolean isClosed;
@@ -75,6 +78,10 @@ final class ExchangeScheduler {
             }
             isMine |= list[rank].isSelf();
         }
+    }
+
+    void postpone(int partition, long nanos) {
+        postponedUntilNanos.put(partition, runtime.nanoTime() + nanos);
     }
 
     void compareNow(int partition, Consumer<ExchangeResult> done) {
@@ -156,7 +163,7 @@ final class ExchangeScheduler {
         if (isClosed) {
             return;
         }
-        Pair pair = timetable.due(runtime.nanoTime(), this::isLinked, Math.min(everyNanos, AGAIN_NANOS));
+        Pair pair = timetable.due(runtime.nanoTime(), this::mayStart, Math.min(everyNanos, AGAIN_NANOS));
         Peer peer = pair == null ? null : peer(pair);
         if (requested.isEmpty() && peer == null) {
             armForTheNext();
@@ -223,9 +230,10 @@ final class ExchangeScheduler {
         };
     }
 
-    private boolean isLinked(Pair pair) {
+    private boolean mayStart(Pair pair) {
         Peer peer = peer(pair);
-        return peer != null && peer.isLinked();
+        Long untilNanos = postponedUntilNanos.get(pair.partition());
+        return peer != null && peer.isLinked() && (untilNanos == null || untilNanos - runtime.nanoTime() <= 0);
     }
 
     private @Nullable Peer peer(Pair pair) {

@@ -18,6 +18,7 @@ import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -171,6 +172,15 @@ final class EmbeddedInspector implements NodeInspector {
     public CompletionStage<Long> changeByGossip(StoreQuorum quorum) {
         return admin.changeByGossip(Objects.requireNonNull(quorum, "quorum"))
                 .thenApply(ClusterAdmin.Membership::number);
+    }
+
+    @Override
+    public void postponeComparisons(int partition, Duration time) {
+        checkPartition(partition);
+        if (Objects.requireNonNull(time, "time").isNegative() || time.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("time = " + time + "; allowed: 0 to 1 day");
+        }
+        core.postponeComparisons(partition, time.toNanos());
     }
 
     /** Adds up the exchanges with all other owners. Confined to the partition's lane. */

@@ -133,6 +133,12 @@ public final class NodeCore {
         lane.lane().execute(() -> lane.antiEntropy().compareNow(partition, result));
     }
 
+    /** Starts no regular comparison of a partition for the given time. */
+    public void postponeComparisons(int partition, long nanos) {
+        NodeLane lane = lanes.of(partition);
+        lane.lane().execute(() -> lane.antiEntropy().postpone(partition, nanos));
+    }
+
     /** Runs a read of local data on the lane of a partition, and completes the result there. */
     public <T> CompletableFuture<T> read(int partition, Function<LaneData, T> question) {
         limit.stack().check();

@@ -68,6 +68,8 @@ public final class Dashboard implements AutoCloseable {
             "requests.js",
             "ring.js",
             "rumour.js",
+            "stale.js",
+            "steps.js",
             "tours.js",
             "trace.js",
             "trees.js",
@@ -188,6 +190,7 @@ public final class Dashboard implements AutoCloseable {
         routes.post(api + "/cluster/config", change(can.write(), faults::configure));
         routes.post(api + "/gossip", change(can.fail(), gossip::start));
         routes.post(api + "/merkle/compare", change(can.write(), merkle::exchange));
+        routes.post(api + "/merkle/hold", change(can.fail(), merkle::hold));
         routes.post(api + "/merkle/fill", change(can.fail(), merkle::fill));
         routes.get(api + "/nodes/plan", change(can.join(), members::plan));
         routes.post(api + "/nodes", change(can.join(), members::add));
@@ -199,6 +202,7 @@ public final class Dashboard implements AutoCloseable {
         routes.post(api + "/network", change(can.cut(), faults::network));
         routes.post(api + "/heal", change(can.fail(), ctx -> {
             workload.calm();
+            merkle.release();
             return injector.heal();
         }));
         routes.post(api + "/workload", change(can.fail(), workload::start));

@@ -15,10 +15,12 @@ import io.dynamo.dashboard.model.KeyHistory;
 import io.dynamo.dashboard.model.RingComparison;
 import io.dynamo.dashboard.model.TreeComparison;
 import io.javalin.http.Context;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,7 @@ final class MerkleApi {
 
     private static final int EXCHANGE_SECONDS_MAX = 20;
     private static final int ROOTS_SECONDS_MAX = 2;
+    private static final Duration HOLD = Duration.ofMinutes(10);
 
     /** From 1,025 keys on, a tree has two levels below its root. */
     private static final int NEIGHBOURS = 1_100;
@@ -57,6 +60,8 @@ final class MerkleApi {
 
     private record Exchanged(int partition, long keysRepaired) {}
 
+    private record Held(int partition, long seconds) {}
+
     private record Filled(int partition, int neighbours, int written) {}
 
     private record All(RingComparison ring, List<Comparisons.Result> exchanges, long equal) {}
@@ -67,6 +72,7 @@ final class MerkleApi {
     private final RingApi ring;
     private final EventLog log;
     private final String store;
+    private final Set<Integer> held = ConcurrentHashMap.newKeySet();
 
     MerkleApi(
             ClusterBackend backend,
@@ -149,7 +155,29 @@ final class MerkleApi {
                 .toCompletableFuture()
                 .completeOnTimeout(0L, EXCHANGE_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
+        release(place.partition());
         return new Exchanged(place.partition(), repaired);
+    }
+
+    /** {@code POST /api/merkle/hold}: postpones the regular exchanges of a key's partition. */
+    Object hold(Context ctx) {
+        String key = key(ctx);
+        int partition = ring.place(key).partition();
+        held.add(partition);
+        backend.running().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
+        log.add(EventLog.Kind.NODE, "Anti-entropy is held back for the partition of " + key, List.of());
+        return new Held(partition, HOLD.toSeconds());
+    }
+
+    /** Resumes the exchanges of all partitions. */
+    void release() {
+        held.forEach(this::release);
+    }
+
+    private void release(int partition) {
+        if (held.remove(partition)) {
+            backend.running().forEach(node -> node.inspect().postponeComparisons(partition, Duration.ZERO));
+        }
     }
 
     /** {@code POST /api/merkle/fill}: adds keys to the partition of a key. */

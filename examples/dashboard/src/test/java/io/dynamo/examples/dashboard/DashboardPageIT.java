@@ -49,7 +49,7 @@ class DashboardPageIT extends PageFixture {
             page.hover("#health");
             assertThat(page.locator(".band .taken")).hasCount(0);
             page.selectOption("#tour", "join");
-            assertThat(page.locator("#tour option:checked")).hasText("A sixth node joins");
+            assertThat(page.locator("#tour option:checked")).hasText("A node joins");
             next(page);
             assertThat(page.locator("#panel")).containsText("None yet.");
             assertThat(page.locator("#caption h2")).hasText(Pattern.compile("4\\d of 256 partitions would move"));

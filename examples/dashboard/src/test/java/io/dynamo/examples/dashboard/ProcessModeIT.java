@@ -120,7 +120,7 @@ class ProcessModeIT {
         Page other = page.context().newPage();
         other.navigate(page.url());
         page.selectOption("#tour", "join");
-        assertThat(page.locator("#tour option:checked")).hasText("A fourth node joins");
+        assertThat(page.locator("#tour option:checked")).hasText("A node joins");
         TestBrowser.next(page);
         assertThat(page.locator("#caption h2")).hasText(Pattern.compile(".* of 256 partitions would move"));
         assertThat(other.locator(".band .taken")).hasCount(0);

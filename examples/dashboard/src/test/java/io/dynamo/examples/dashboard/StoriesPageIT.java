@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.testkit.Tier;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -116,7 +118,7 @@ class StoriesPageIT extends PageFixture {
                 next(page);
             }
             assertThat(page.locator("#caption p"))
-                    .hasText(Pattern.compile("It has what the other owners have\\.|The others hand it over .*"));
+                    .hasText(Pattern.compile("It has the newest version\\.|No node has handed it over yet\\."));
         }
         assertThat(faults).isEmpty();
     }
@@ -154,5 +156,157 @@ class StoriesPageIT extends PageFixture {
             assertThat(page.locator("#caption h2")).hasText(own + " continues from " + first);
         }
         assertThat(faults).isEmpty();
+    }
+
+    @Test
+    @Tag("deep")
+    void staleRead_isOld_thenRepaired_thenOverlaps() {
+        // Delayed messages would reach a shared cluster during the next test.
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, own);
+            play(page, "stale", 3);
+            assertThat(page.locator("#caption h2")).hasText(Pattern.compile("The read found v\\d+, and missed v\\d+"));
+            next(page);
+            assertThat(page.locator("#caption p")).containsText("got it by read repair");
+            next(page);
+            assertThat(page.locator("#caption p")).containsText("With R + W > N they overlap");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    @Tag("deep")
+    void stepBack_reload_back_andReset_bringTheClusterAlong() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            play(page, "failure", 2);
+            page.click("#back");
+            assertAt(page, 1, "All 5 nodes are up");
+            page.goBack();
+            assertAt(page, 2, "E is down");
+            new ApiClient(server.port()).reset();
+            page.reload();
+            assertAt(page, 2, "E is down");
+            page.click("#reset");
+            assertAt(page, 0, "All 5 nodes are up");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void reload_afterTheReaderHasActed_leavesTheClusterAlone() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            play(page, "failure", 2);
+            page.click("#heal");
+            assertThat(page.locator("#health")).hasText("All 5 nodes are up");
+            page.reload();
+            page.waitForSelector("body[data-ready]");
+            assertAt(page, 0, "All 5 nodes are up");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "failure | E has missed nothing",
+                "versions | v\\d+ replaces v\\d+ and v\\d+",
+                "split | One cart, with the lamp and the pen",
+                "stale | The read found v\\d+: . took part in both",
+                "repair | All copies are the same again",
+                "detection | They have found each other again",
+                "rumour | E heard it from [BCD]",
+                "ring | A stands at \\d+ places on the ring",
+                "join | F has left",
+            })
+    void everyStory_fromADisturbedStart_endsWell(String story, String end) {
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            ApiClient api = new ApiClient(own.port());
+            for (String key : List.of("cart_42", "essay", "cart_7", "price", "order_9")) {
+                api.put("/api/data/" + key, "1");
+                api.delete("/api/data/" + key);
+                api.put("/api/data/" + key, "2");
+                api.put("/api/data/" + key, "3");
+            }
+            api.post("/api/cluster/config", "{\"n\": 1}");
+            api.post("/api/nodes/E/kill", "");
+            api.post("/api/nodes/D/pause", "");
+            api.post("/api/network", "{\"from\": \"A\", \"to\": \"B\", \"cut\": true}");
+            api.post("/api/workload", "{\"chaos\": true}");
+            Page page = open(context, own);
+            faults.clear(); // the browser reports that the first read of the page was refused
+            page.selectOption("#tour", story);
+            for (int steps = page.locator("#dots li").count(); steps > 0; steps--) {
+                next(page);
+                assertThat(page.locator("#caption")).not().containsText(Pattern.compile("was refused|undefined"));
+            }
+            assertThat(page.locator("#caption h2")).hasText(Pattern.compile(end));
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void firstStory_withOneCopy_saysThatNoneIsLeft() {
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, own);
+            next(page);
+            new ApiClient(own.port()).post("/api/cluster/config", "{\"n\": 1}");
+            next(page);
+            assertThat(page.locator("#caption h2")).hasText("E is down. No other owner has a copy");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void returningNode_whileOtherPartitionsAreCompared_staysOldUntilTheReaderAsks() {
+        DynamoConfig eager = DynamoConfig.empty().with("anti-entropy.interval", "1s");
+        try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", eager), 0);
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            ApiClient api = new ApiClient(own.port());
+            Page page = open(context, own);
+            play(page, "repair", 4);
+            assertThat(page.locator("#panel .finding")).containsText("hashes are enough to find it");
+            // Several rounds over all pairs of owners.
+            long enough = api.get("/api/merkle").at("/equal").asLong() + 3_000;
+            ApiClient.eventually()
+                    .until(() -> api.get("/api/merkle").at("/equal").asLong() > enough);
+            next(page);
+            assertThat(page.locator("#caption p")).containsText("They followed the hashes that differ");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void phone_scrollsToTheSubjectOfAStep() {
+        try (BrowserContext context = browser.context(390, 844, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            play(page, "detection", 1);
+            assertThat(page.locator("#panel table")).isInViewport();
+            play(page, "failure", 1);
+            assertThat(page.locator("#ring")).isInViewport(new IsInViewportOptions().setRatio(0.99));
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    private static DashboardServer fiveNodes() {
+        return DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
+    }
+
+    private static void play(Page page, String story, int steps) {
+        page.selectOption("#tour", story);
+        for (int step = 0; step < steps; step++) {
+            next(page);
+        }
+    }
+
+    private static void assertAt(Page page, int step, String health) {
+        assertThat(page.locator("#dots li.done")).hasCount(step);
+        assertThat(page.locator("#next")).isEnabled();
+        assertThat(page.locator("#health")).hasText(health);
     }
 }

@@ -440,6 +440,9 @@ export class Cluster {
     return answer;
   }
 
+  /** Keeps the owners of a key from comparing their trees by themselves. */
+  hold(key) { return ask("POST", "merkle/hold", { key }); }
+
   /** Lets the owners of a key compare their trees at once. */
   exchange(key) { return ask("POST", "merkle/compare", { key }); }
 }

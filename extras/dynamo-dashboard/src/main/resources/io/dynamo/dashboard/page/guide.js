@@ -55,6 +55,8 @@ export function createGuide(ui, tours) {
   }
 
   async function play(step) {
+    if (at.tour.key && at.tour.key !== ui.key) await ui.open(at.tour.key);
+    if (at.tour.tab && step.subject === "panel") ui.tab(at.tour.tab);
     reveal(step.subject ?? "ring");
     await step.run();
     await ui.idle();

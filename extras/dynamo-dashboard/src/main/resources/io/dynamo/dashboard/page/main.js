@@ -98,6 +98,7 @@ const get = () => attempt(async () => {
   const done = await cluster.get(page.key, page.via);
   if (done.ok) page.chosen = done.found.map(({ dot }) => dot);
   render();
+  return done;
 });
 
 function merge() {
@@ -139,12 +140,13 @@ function lost(id) {
 }
 
 const compare = () => attempt(async () => {
-  $("compare").disabled = true;
+  if ($("compare")) $("compare").disabled = true;
   say("The owners compare their trees", "They wait a few seconds for writes that are under way.");
   const { keysRepaired } = await cluster.exchange(page.key);
   if (!keysRepaired) say("The trees are equal", "Nothing had to be repaired.");
   await until(() => !differs(), 3);
   render();
+  return { keysRepaired };
 });
 
 /** What is in a picture that plays, or is about to, must not be seen before. */
@@ -487,6 +489,9 @@ const ui = {
   },
   via(id) { page.via = id; ring.enter(id); },
   put: (value) => put(value),
+  get,
+  configure,
+  slow: (id, from, delayMillis) => attempt(() => cluster.change("POST", "network", { from, to: id, delayMillis })),
   merge,
   attempt,
   until,
@@ -508,13 +513,13 @@ const ui = {
   preview: () => members.preview(),
   async add() { await ui.point("add"); return members.add(); },
   async remove(id) { await ui.point(ring.disc(id)); return members.remove(id); },
-  /** Gives the hash trees of the key something to compare. Returns how many other keys lie in its partition, at least. */
+  /** Gives the hash trees of the key something to compare. */
   async fill() {
     say(`More keys join ${page.key}`, "They lie in the same partition, and so in the same hash tree.");
-    return (await attempt(() => cluster.fill(page.key))).neighbours ?? 0;
+    await attempt(() => cluster.fill(page.key));
   },
   differs,
-  async compare() { await ui.point("compare"); await compare(); },
+  async compare() { await ui.point("compare"); return (await compare()).keysRepaired; },
   /** Waits until these nodes and the others have found out about each other. Returns whether they have. */
   believes(side, check) {
     const thinks = (id, other) => check(cluster.nodes.get(id)?.beliefs[other]?.state);

@@ -129,14 +129,16 @@ export function createRing(root, cluster, act, player) {
 
   function drawLinks() {
     const { ids, cuts } = cluster;
+    const bad = new Set(cluster.faults.map(({ from, to }) => cluster.link(from, to)));
     const lines = ids.flatMap((a, i) => ids.slice(i + 1).flatMap((b) => {
       const isCut = cuts.has(cluster.link(a, b));
-      if (ids.length > 8 && !isCut) return [];
+      const isBad = bad.has(cluster.link(a, b));
+      if (ids.length > 8 && !isBad) return [];
       const [from, to] = [view.size.at(a), view.size.at(b)];
       const dead = !cluster.isUp(a) || !cluster.isUp(b);
       const line = { x1: from[0], y1: from[1], x2: to[0], y2: to[1] };
       const [mx, my] = [(from[0] + to[0]) / 2, (from[1] + to[1]) / 2];
-      return s("g", { class: `link ${isCut ? "cut" : ""} ${dead ? "dead" : ""}`, onclick: () => act.cut(a, b) },
+      return s("g", { class: `link ${isCut ? "cut" : isBad ? "slow" : ""} ${dead ? "dead" : ""}`, onclick: () => act.cut(a, b) },
         s("line", line), s("line", { ...line, class: "hit" }), isCut && cuts.size <= CROSSES_MAX && s("path", { class: "cross", d: `M${mx - 5} ${my - 5}l10 10m0-10l-10 10` }),
         s("title", {}, isCut ? `Mend the link ${a}–${b}` : `Cut the link ${a}–${b}`));
     }));

@@ -79,6 +79,25 @@ class InspectorTest {
     }
 
     @Test
+    void postponeComparisons_keepsAStaleOwner_untilTheTimeIsOver() {
+        try (TestCluster cluster = TestCluster.of(3, "anti-entropy.interval", "20s", "cluster.partitions", "8")) {
+            int partition = cluster.node("a").inspect().place("notes", "k").partition();
+            cluster.network.lose(message -> message.to().equals("c"));
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.network.heal();
+            cluster.restart("a");
+            for (String id : List.of("a", "b", "c")) {
+                cluster.node(id).inspect().postponeComparisons(partition, Duration.ofSeconds(40));
+            }
+
+            cluster.time.run(Duration.ofSeconds(39));
+            assertThat(cluster.values("c", "k")).isEmpty();
+            cluster.time.run(Duration.ofSeconds(10));
+            assertThat(cluster.values("c", "k")).containsExactly("one");
+        }
+    }
+
+    @Test
     void compareNow_repairsAStaleOwner_andReportsThePath() {
         try (TestCluster cluster = TestCluster.of(3)) {
             int partition = cluster.node("a").inspect().place("notes", "k").partition();

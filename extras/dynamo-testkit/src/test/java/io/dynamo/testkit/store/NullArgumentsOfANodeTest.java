@@ -15,6 +15,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.testkit.contract.NullArguments;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ class NullArgumentsOfANodeTest {
             "value",
             Context.class,
             Context.none(),
+            Duration.class,
+            Duration.ZERO,
             Codec.class,
             Codec.utf8(),
             Reconciler.class,

@@ -1,0 +1,63 @@
+// @ts-check
+// What the steps of the stories have in common: requests whose answers are kept for the caption, and questions about the open key.
+import { and } from "./requests.js";
+
+export const item = (...items) => JSON.stringify(items.length > 1 ? { items } : { item: items[0] });
+export const names = (versions) => and(versions.map(({ name }) => name));
+/** The subject with its verb: "A keeps", "A and B keep". */
+export const who = (ids, one, many) => `${and(ids) || "No node"} ${ids.length > 1 ? many : one}`;
+
+/** @param {any} ui what the page offers */
+export function createSteps(ui) {
+  const { cluster } = ui;
+  /** The answers to the requests of the current step. */
+  let answers = [];
+
+  async function send(button, via, request) {
+    await ui.idle();
+    ui.via(via);
+    await ui.point(button);
+    const answer = await request();
+    ui.via("");
+    answers.push(answer);
+    return answer;
+  }
+
+  const heads = () => cluster.heads(ui.key);
+  const held = (id) => cluster.holdings(ui.key)[id]?.own ?? [];
+  const isCurrent = (id) => heads().every((head) => held(id).some(({ dot }) => dot === head.dot));
+
+  return {
+    heads,
+    held,
+    isCurrent,
+    /** The node at this place of the key's preference list. */
+    at: (i) => cluster.listOf(ui.key)[i],
+    /** The owners that run, and hold all the newest versions. */
+    holders: () => cluster.primaries(ui.key).filter((id) => cluster.isUp(id) && held(id).length && isCurrent(id)),
+    /** Which fallback keeps a write for which owner, by its trace. */
+    kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost).map(({ to, hint }) => ({ holder: to, target: hint }))[0],
+    /** Writes a value that replaces the named versions, or else all. */
+    put(value, { after = heads().map(({ name }) => name), via = "" } = {}) {
+      return send("put", via, () => { ui.type(value, after); return ui.put(value); });
+    },
+    get: (via) => send("get", via, ui.get),
+    merge: () => send("merge", "", ui.merge),
+
+    /**
+     * A step whose caption is told only if none of its requests was refused.
+     * @param {() => string} button
+     * @param {() => Promise<unknown>} run
+     * @param {(...answers: any[]) => string[]} tell title and text, from the answers to the step's requests
+     * @param {string} [subject]
+     * @returns {import("./guide.js").Step}
+     */
+    step(button, run, tell, subject) {
+      const caption = () => {
+        const refusal = answers.find(({ ok }) => !ok);
+        return refusal ? ["A request was refused", refusal.problem] : tell(...answers);
+      };
+      return { button, subject, run() { answers = []; return run(); }, title: () => caption()[0], text: () => caption()[1] };
+    },
+  };
+}
