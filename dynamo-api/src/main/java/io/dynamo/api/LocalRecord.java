@@ -8,24 +8,32 @@ import java.util.Optional;
  * The versions of one key that one node stores (Dynamo §4.4). Other replicas may store others.
  *
  * @param versions the concurrent versions, tombstones included; empty if the node stores nothing of the key
- * @param clock the vector clock of the record: the number of known writes of each actor
+ * @param clock the vector clock of the record: for each actor, the number up to which all its writes are known
+ * @param detached single known writes beyond the clock, each after one that is not known
  * @param hintFor the owners for which the node keeps the record (hinted handoff, §4.6); empty if the node is an owner
  *     itself
  */
 public record LocalRecord(
-        String store, String key, List<LocalVersion> versions, List<ClockEntry> clock, List<String> hintFor) {
+        String store,
+        String key,
+        List<LocalVersion> versions,
+        List<ClockEntry> clock,
+        List<ClockEntry> detached,
+        List<String> hintFor) {
 
     /** Copies the lists. */
     public LocalRecord {
         versions = List.copyOf(versions);
         clock = List.copyOf(clock);
+        detached = List.copyOf(detached);
         hintFor = List.copyOf(hintFor);
     }
 
     /**
      * One entry of a vector clock.
      *
-     * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to
+     * @param node the id of the coordinator; empty if this node does not know which node the actor belongs to, and
+     *     for a retried write, whose actor belongs to none
      * @param actor names the coordinator's process: a node has a new actor after a restart
      * @param counter the number of the write among those of the actor, from 1
      */

@@ -125,6 +125,11 @@ public sealed interface NodeEvent {
         public ReplicasCompared {
             path = List.copyOf(path);
         }
+
+        /** {@return whether this node lacked most of the keys, and so copied them without descending the trees} */
+        public boolean copied() {
+            return path.isEmpty() && keysDiffering > 0;
+        }
     }
 
     /**

@@ -47,8 +47,9 @@ public final class RecordEvents {
     LocalRecord local(StoredKey key, StoredRecord record) {
         VersionSet set = record.set();
         List<ClockEntry> clock = new ArrayList<>();
+        List<ClockEntry> detached = new ArrayList<>();
         set.context().vector().forEach(dot -> clock.add(entry(dot)));
-        set.context().detached().forEach(dot -> clock.add(entry(dot)));
+        set.context().detached().forEach(dot -> detached.add(entry(dot)));
         List<LocalVersion> versions = set.versions().stream()
                 .map(version -> new LocalVersion(
                         entry(version.dot()),
@@ -56,7 +57,7 @@ public final class RecordEvents {
                         Optional.ofNullable(version.value()).map(byte[]::clone)))
                 .toList();
         return new LocalRecord(
-                key.store(), text(key), versions, clock, record.hint().targets());
+                key.store(), text(key), versions, clock, detached, record.hint().targets());
     }
 
     private ClockEntry entry(Dot dot) {

@@ -61,6 +61,8 @@ public final class Dashboard implements AutoCloseable {
             "log.js",
             "main.js",
             "members.js",
+            "merge.js",
+            "outlook.js",
             "menu.js",
             "message.js",
             "player.js",

@@ -81,12 +81,16 @@ final class DataApi {
     /**
      * One of the versions that were read.
      *
+     * @param dot the write itself
+     * @param seen the writes that its writer had seen
      * @param timestamp when it was written, in milliseconds since 1970
      * @param version its name in the key's history
      */
     record Sibling(
             JsonNode value,
             @Nullable List<Version.Entry> clock,
+            Version.@Nullable Entry dot,
+            @Nullable List<Version.Entry> seen,
             @Nullable Long timestamp,
             @Nullable String version) {}
 
@@ -154,8 +158,9 @@ final class DataApi {
                 .filter(version -> value.equals(version.value()))
                 .findFirst();
         own.ifPresent(versions::remove);
-        return own.map(version -> new Sibling(value, version.clock(), version.at(), version.name()))
-                .orElseGet(() -> new Sibling(value, null, null, null));
+        return own.map(version -> new Sibling(
+                        value, version.clock(), version.dot(), version.seen(), version.at(), version.name()))
+                .orElseGet(() -> new Sibling(value, null, null, null, null, null));
     }
 
     /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */

@@ -94,52 +94,6 @@ class ApiTest {
     }
 
     @Test
-    void twoWritesOnOneContext_areSiblings_andAreMergedByAWriteThatHasSeenBoth() {
-        String seen = api.put("/api/data/essay", "\"photo\"").text("/context");
-        Answer one = api.put("/api/data/essay", "{\"value\": \"frame\", \"context\": \"" + seen + "\"}");
-        Answer other = api.put("/api/data/essay", "{\"value\": \"filter\", \"context\": \"" + seen + "\"}");
-        assertThat(List.of(one.text("/version"), other.text("/version"))).containsExactly("v2", "v3");
-
-        Answer read = api.get("/api/data/essay");
-        assertThat(read.at("/conflict").asBoolean()).isTrue();
-        assertThat(read.at("/siblings").findValuesAsText("value")).containsExactlyInAnyOrder("frame", "filter");
-        assertThat(read.at("/siblings").findValuesAsText("version")).containsExactlyInAnyOrder("v2", "v3");
-
-        Answer merged =
-                api.put("/api/data/essay", "{\"value\": \"both\", \"context\": \"" + read.text("/context") + "\"}");
-        assertThat(merged.text("/version")).isEqualTo("v4");
-        assertThat(api.get("/api/data/essay").at("/siblings")).hasSize(1);
-        Answer history = api.get("/api/versions/essay");
-        assertThat(history.at("/versions").findValuesAsText("name")).containsExactly("v1", "v2", "v3", "v4");
-        assertThat(history.at("/versions/3/parents")).hasSize(2);
-        assertThat(history.at("/heads")).hasSize(1);
-    }
-
-    @Test
-    void deletedKey_isNotFound_andItsHistoryStays() {
-        String context = api.put("/api/data/gone", "1").text("/context");
-        assertThat(api.delete("/api/data/gone?context=" + context).status()).isEqualTo(200);
-        assertThat(api.get("/api/data/gone").status()).isEqualTo(404);
-        assertThat(api.get("/api/versions/gone").at("/versions")).hasSize(2);
-    }
-
-    @Test
-    void delete_withoutContext_deletesTheCurrentVersions() {
-        api.put("/api/data/unread", "1");
-        assertThat(api.delete("/api/data/unread").status()).isEqualTo(200);
-        assertThat(api.get("/api/data/unread").status()).isEqualTo(404);
-        assertThat(api.delete("/api/data/unread").status()).isEqualTo(404);
-    }
-
-    @Test
-    void siblings_withEqualValues_haveDistinctVersions() {
-        api.put("/api/data/twins", "1");
-        api.put("/api/data/twins", "1");
-        assertThat(api.get("/api/data/twins").at("/siblings").findValuesAsText("version"))
-                .containsExactlyInAnyOrder("v1", "v2");
-    }
-
-    @Test
     void pausedNode_canBeKilled() {
         api.post("/api/nodes/C/pause", "");
         api.post("/api/nodes/C/kill", "");

@@ -315,7 +315,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#health")).containsText("is down");
             page.click("#put");
             assertThat(page.locator("#said h2")).hasText(Pattern.compile("v1 is stored on .*"));
-            assertThat(page.locator("#panel .value")).hasText(markup);
+            assertThat(page.locator("#panel .value")).hasText("\"" + markup + "\"");
             page.click("#tab-hints");
             assertThat(page.locator("#panel .hints code")).hasText(markup);
             for (String tab : List.of("trees", "gossip", "quorum", "log")) {

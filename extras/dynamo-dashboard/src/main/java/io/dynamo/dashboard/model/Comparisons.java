@@ -21,9 +21,17 @@ public final class Comparisons {
      * @param a the replica that started it
      * @param at when it ended, in milliseconds since 1970
      * @param path the tree nodes that differed, from the root down
+     * @param copied whether {@code a} copied the keys from {@code b} without comparing them, as a new owner does
      */
     public record Result(
-            String a, String b, int partition, long at, long hashesCompared, List<String> path, long keysDiffering) {}
+            String a,
+            String b,
+            int partition,
+            long at,
+            long hashesCompared,
+            List<String> path,
+            long keysDiffering,
+            boolean copied) {}
 
     private final Map<String, Result> kept = new LinkedHashMap<>();
     private long equal;
@@ -36,7 +44,8 @@ public final class Comparisons {
                 event.at().toEpochMilli(),
                 event.hashesCompared(),
                 event.path(),
-                event.keysDiffering());
+                event.keysDiffering(),
+                event.copied());
         if (result.keysDiffering() == 0) {
             equal++;
             return result;

@@ -99,10 +99,10 @@ public final class KeyHistories {
             var value = Json.value(sibling);
             history.versions().stream()
                     .filter(version -> Objects.equals(version.value(), value) && !found.contains(version))
-                    .reduce((a, b) -> heads.contains(a.dot()) && !heads.contains(b.dot()) ? a : b)
+                    .reduce((a, b) -> heads.contains(a.id()) && !heads.contains(b.id()) ? a : b)
                     .ifPresent(found::add);
         }
-        history.remember(context.toToken(), found.stream().map(Version::dot).toList());
+        history.remember(context.toToken(), found.stream().map(Version::id).toList());
         return found;
     }
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,35 +68,62 @@ public final class KeyHistory {
         if (record.versions().isEmpty()) {
             records.remove(node);
         }
+        List<String> had = before == null ? List.of() : dots(before);
+        List<String> replaced =
+                had.stream().filter(dot -> !dots(record).contains(dot)).toList();
         List<Version> changed = new ArrayList<>();
         record.versions().stream()
+                .filter(version -> !had.contains(dot(version.writtenBy())))
                 .sorted(Comparator.comparing(LocalVersion::writtenAt))
                 .forEach(version -> {
+                    // Another node may get several siblings at once, and cannot tell which of them replaced what.
                     boolean isWriter = version.writtenBy().node().equals(node);
-                    String dot = dot(version.writtenBy());
-                    Version known = versions.get(dot);
-                    if (known == null || (isWriter && known.parents().isEmpty() && known.context() == null)) {
-                        changed.add(add(dot, version, record, replaced(before, record)));
+                    boolean isCause = isWriter || record.versions().size() == 1;
+                    Version known = versions.get(dot(version.writtenBy()));
+                    if (known == null || isWriter) {
+                        Version found = known == null ? describe(version, record) : known;
+                        changed.add(add(after(found, isCause ? replaced : List.of(), found.context())));
                     }
                 });
         return changed;
     }
 
-    private Version add(String dot, LocalVersion version, LocalRecord record, List<String> replaced) {
-        Version known = versions.get(dot);
-        String name = known == null ? "v" + ++count : known.name();
-        JsonNode value = version.value().map(text).map(Json::value).orElse(null);
-        ClockEntry writer = version.writtenBy();
-        Version found = new Version(
+    private Version describe(LocalVersion version, LocalRecord record) {
+        Version.Entry dot = entry(version.writtenBy());
+        // A version without siblings has seen every other write that its record knows.
+        List<Version.Entry> seen = known(record)
+                .filter(ignored -> record.versions().size() == 1)
+                .flatMap(writes -> writes.before(dot).stream())
+                .toList();
+        return new Version(
+                dot(version.writtenBy()),
+                "v" + ++count,
+                version.value().map(text).map(Json::value).orElse(null),
+                dot.node(),
                 dot,
-                name,
-                value,
-                NodeIds.shown(writer.node()),
-                record.versions().size() == 1 ? clock(record.clock()) : clockAfter(replaced, writer),
-                replaced,
+                seen,
+                List.of(),
                 version.writtenAt().toEpochMilli(),
                 null);
-        versions.put(dot, found);
+    }
+
+    /** Returns the writes that a record knows, whether it still has their versions or not. */
+    private Stream<Version.Entry> known(LocalRecord record) {
+        return Stream.concat(
+                record.clock().stream().map(this::entry),
+                record.detached().stream().map(this::entry).map(Version.Entry::alone));
+    }
+
+    private Version after(Version version, List<String> parents, @Nullable String context) {
+        List<Version> read = Stream.concat(version.parents().stream(), parents.stream())
+                .map(versions::get)
+                .filter(Objects::nonNull)
+                .toList();
+        return version.after(read, context);
+    }
+
+    private Version add(Version found) {
+        versions.put(found.id(), found);
         if (versions.size() > VERSIONS_MAX) {
             versions.remove(versions.keySet().iterator().next());
         }
@@ -105,14 +133,6 @@ public final class KeyHistory {
                 .findFirst()
                 .map(write -> match(write, found))
                 .orElse(found);
-    }
-
-    /** Returns the versions of the old record that the new one lacks. */
-    private static List<String> replaced(@Nullable LocalRecord before, LocalRecord now) {
-        List<String> kept = dots(now);
-        return before == null
-                ? List.of()
-                : dots(before).stream().filter(dot -> !kept.contains(dot)).toList();
     }
 
     /**
@@ -142,19 +162,15 @@ public final class KeyHistory {
 
     private static boolean isOf(Write write, Version version) {
         return version.context() == null
-                && write.coordinator().equals(version.coordinator())
+                && (version.coordinator().isEmpty() || write.coordinator().equals(version.coordinator()))
                 && Objects.equals(write.value(), version.value());
     }
 
     private Version match(Write write, Version version) {
         unmatched.remove(write);
-        Version.Entry own = version.clock().stream()
-                .filter(entry -> version.dot().equals(entry.actor() + ":" + entry.counter()))
-                .findFirst()
-                .orElseGet(() -> entryOf(version.dot(), version.coordinator()));
-        Version known = version.with(write.parents(), clockAfter(write.parents(), own), write.context());
-        versions.put(version.dot(), known);
-        remember(write.context(), List.of(version.dot()));
+        Version known = after(version.by(write.coordinator()), write.parents(), write.context());
+        versions.put(version.id(), known);
+        remember(write.context(), List.of(version.id()));
         write.version().complete(known);
         return known;
     }
@@ -167,27 +183,6 @@ public final class KeyHistory {
         }
     }
 
-    // --- clocks
-
-    private List<Version.Entry> clock(List<ClockEntry> clock) {
-        return Version.merge(List.of(clock.stream().map(this::entry).toList()));
-    }
-
-    private List<Version.Entry> clockAfter(List<String> parents, ClockEntry writer) {
-        return clockAfter(parents, entry(writer));
-    }
-
-    private List<Version.Entry> clockAfter(List<String> parents, Version.Entry writer) {
-        List<List<Version.Entry>> clocks = new ArrayList<>(List.of(List.of(writer)));
-        parents.stream().map(versions::get).filter(Objects::nonNull).forEach(p -> clocks.add(p.clock()));
-        return Version.merge(clocks);
-    }
-
-    private Version.Entry entryOf(String dot, String coordinator) {
-        int colon = dot.lastIndexOf(':');
-        return entry(new ClockEntry(coordinator, dot.substring(0, colon), Long.parseLong(dot.substring(colon + 1))));
-    }
-
     /** A node's counter starts again after a restart, so each incarnation gets a number. */
     private Version.Entry entry(ClockEntry entry) {
         String node = NodeIds.shown(entry.node());
@@ -196,7 +191,7 @@ public final class KeyHistory {
             known.add(entry.actor());
         }
         int incarnation = known.indexOf(entry.actor()) + 1;
-        return new Version.Entry(node, entry.counter(), incarnation == 1 ? null : incarnation, entry.actor());
+        return new Version.Entry(node, null, entry.counter(), incarnation == 1 ? null : incarnation, entry.actor());
     }
 
     // --- what nodes store
@@ -217,9 +212,12 @@ public final class KeyHistory {
 
     private static boolean hasReplaced(LocalRecord record, String dot) {
         return !dots(record).contains(dot)
-                && record.clock().stream()
-                        .anyMatch(entry -> dot.startsWith(entry.actor() + ":")
-                                && Long.parseLong(dot.substring(entry.actor().length() + 1)) <= entry.counter());
+                && (record.detached().stream().map(KeyHistory::dot).anyMatch(dot::equals)
+                        || record.clock().stream()
+                                .anyMatch(entry -> dot.startsWith(entry.actor() + ":")
+                                        && Long.parseLong(dot.substring(
+                                                        entry.actor().length() + 1))
+                                                <= entry.counter()));
     }
 
     /** Forgets the copies of nodes that are no longer primaries. Returns whether there were any. */

@@ -25,9 +25,11 @@ public final class Sentences {
     }
 
     static String comparison(Comparisons.Result result) {
-        return result.a() + " and " + result.b() + " compared partition " + result.partition() + ": "
-                + result.keysDiffering() + (result.keysDiffering() == 1 ? " key" : " keys") + " differed after "
-                + result.hashesCompared() + " hashes";
+        String keys = result.keysDiffering() + (result.keysDiffering() == 1 ? " key" : " keys");
+        return result.copied()
+                ? result.a() + " copied " + keys + " of partition " + result.partition() + " from " + result.b()
+                : result.a() + " and " + result.b() + " compared partition " + result.partition() + ": " + keys
+                        + " differed after " + result.hashesCompared() + " hashes";
     }
 
     /** Joins words as in {@code A, B and C}. */

@@ -8,7 +8,8 @@ const RETRY = 1000; // milliseconds, before a stream that was refused is asked f
 const POLL = 150; // milliseconds, before a stream that the server cannot keep open is asked for again
 const SPOTS = 1000; // of the ring; keys at the same one could not be told apart
 
-/** @typedef {{dot: string, name: string, value: string, deleted: boolean, coordinator: string, clock: Record<string, number>, parents: string[], at: number, context?: string}} Version */
+/** @typedef {{node: string, from?: number, counter: number, incarnation?: number}} Entry */
+/** @typedef {{dot: string, name: string, value: string, deleted: boolean, coordinator: string, write: Entry, seen: Entry[], parents: string[], at: number, context?: string}} Version */
 
 /** A refusal of the server, with what it says about it. */
 export class Refused extends Error {
@@ -217,7 +218,7 @@ export class Cluster {
 
   takeKey({ key, versions, heads, holdings }) {
     const known = new Map((this.versions.get(key) ?? []).map((version) => [version.dot, version]));
-    for (const version of versions) known.set(version.dot, adapt(version));
+    for (const version of versions) known.set(version.id, adapt(version));
     this.versions.set(key, [...known.values()].sort((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1))).slice(-200));
     this.details.set(key, { heads, holdings });
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
@@ -229,7 +230,9 @@ export class Cluster {
   listOf(key) { return this.places.get(key)?.list ?? this.ids; }
   primaries(key) { return this.listOf(key).slice(0, this.config.n); }
   versionsOf(key, dots) { return (this.versions.get(key) ?? []).filter(({ dot }) => dots.includes(dot)); }
-  heads(key) { return this.versionsOf(key, this.details.get(key)?.heads ?? []).filter(({ deleted }) => !deleted); }
+  /** The versions that nothing has replaced, tombstones included. */
+  latest(key) { return this.versionsOf(key, this.details.get(key)?.heads ?? []); }
+  heads(key) { return this.latest(key).filter(({ deleted }) => !deleted); }
 
   /** What each node holds of a key. */
   holdings(key) {
@@ -276,12 +279,18 @@ export class Cluster {
   async contextOf(key, dots) {
     if (!dots.length) return undefined;
     const one = dots.length === 1 && this.versionsOf(key, dots)[0]?.context;
-    return one || (await this.own(ask("GET", `data/${path(key)}`))).context;
+    const unlessAbsent = (e) => (e.problem?.status === 404 ? e.problem : Promise.reject(e));
+    return one || (await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent)).context;
   }
 
   async put(key, value, dots, via) {
     const body = { value: parse(value), context: await this.contextOf(key, dots), node: via || undefined };
     return this.finish("put", key, this.own(ask("PUT", `data/${path(key)}`, body)), via);
+  }
+
+  async delete(key, dots, via) {
+    const query = Object.entries({ context: await this.contextOf(key, dots), node: via }).filter(([, value]) => value);
+    return this.finish("delete", key, this.own(ask("DELETE", `data/${path(key)}?${new URLSearchParams(query)}`)), via);
   }
 
   get(key, via) {
@@ -315,7 +324,7 @@ export class Cluster {
     const id = answer.traceId ?? problem?.traceId;
     const trace = id ? await ask("GET", `traces/${id}`).catch(() => null) : null;
     await this.arrived(key, answer);
-    return named(picture(trace ?? { operation: kind, key, entry: via, messages: [], preferenceList: this.listOf(key), n: this.config.n }, this.config), answer, problem, this.versions.get(key) ?? [], this.heads(key));
+    return named(picture(trace ?? { operation: kind, key, entry: via, messages: [], preferenceList: this.listOf(key), n: this.config.n }, this.config), answer, problem, this.versions.get(key) ?? [], this.latest(key));
   }
 
   /** The events of a write may come a little later than its answer. */
@@ -448,12 +457,9 @@ export class Cluster {
 }
 
 /** @returns {Version} */
-function adapt({ dot, name, value, coordinator, clock, parents, at, context }) {
-  const entries = Object.fromEntries(clock.map(({ node, counter, incarnation }) => [incarnation ? `${node}${sub(incarnation)}` : node, counter]));
-  return { dot, name, value: value === undefined ? "" : JSON.stringify(value), deleted: value === undefined, coordinator, clock: entries, parents, at, context };
+function adapt({ id, name, value, coordinator, dot, seen, parents, at, context }) {
+  return { dot: id, name, value: value === undefined ? "" : JSON.stringify(value), deleted: value === undefined, coordinator, write: dot, seen, parents, at, context };
 }
-
-const sub = (number) => [...String(number)].map((digit) => String.fromCharCode(0x2080 + Number(digit))).join("");
 
 function parse(text) {
   try { return JSON.parse(text); } catch { return text; }

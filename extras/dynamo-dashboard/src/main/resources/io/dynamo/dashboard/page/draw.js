@@ -21,7 +21,7 @@ export const s = (tag, attributes = {}, ...children) => fill(document.createElem
 const hue = (id) => "abcdefgh"[(id.codePointAt(id.length === 1 ? 0 : id.length - 1) + 7) % 8];
 export const colour = (id) => `var(--node-${hue(id)})`;
 export const onColour = (id) => `var(--on-${hue(id)})`;
-export const token = (id, extra = "") => h("span", { class: `token ${extra}`, style: `--c:${colour(id)};--on:${onColour(id)}` }, id);
+export const token = (id, extra = "", label = id) => h("span", { class: `token ${extra}`, style: `--c:${colour(id)};--on:${onColour(id)}` }, label);
 
 export const polar = (x, y, radius, turn) => [x + radius * Math.sin(turn * 2 * Math.PI), y - radius * Math.cos(turn * 2 * Math.PI)];
 const at = (x, y, radius, turn) => polar(x, y, radius, turn).map((value) => value.toFixed(2)).join(" ");

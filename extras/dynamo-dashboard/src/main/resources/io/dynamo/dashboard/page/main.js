@@ -5,13 +5,15 @@ import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
 import { createGuide } from "./guide.js";
 import { createTours } from "./tours.js";
-import { drawVersions, short } from "./versions.js";
+import { drawValues, drawVersions } from "./versions.js";
+import { reconcile } from "./merge.js";
+import { outlook, waitingWords } from "./outlook.js";
 import { drawTrees } from "./trees.js";
 import { drawHints } from "./hints.js";
 import { drawGossip } from "./gossip.js";
 import { createRumours } from "./rumour.js";
 import { wholeRing } from "./whole-ring.js";
-import { consequence, drawQuorum, learn } from "./quorum.js";
+import { drawQuorum, learn } from "./quorum.js";
 import { drawLog } from "./log.js";
 import { openMenu } from "./menu.js";
 import { createPlayer } from "./player.js";
@@ -59,7 +61,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
   await cluster.open(key);
   if (page.key !== key) return;
   page.pair = null;
-  page.chosen = cluster.heads(key).map(({ dot }) => dot);
+  page.chosen = cluster.latest(key).map(({ dot }) => dot);
   ring.select(key);
   sayOwners();
   render();
@@ -96,16 +98,23 @@ const put = (value = $("value").value) => attempt(async () => {
 
 const get = () => attempt(async () => {
   const done = await cluster.get(page.key, page.via);
-  if (done.ok) page.chosen = done.found.map(({ dot }) => dot);
+  if (done.ok) page.chosen = [...done.found, ...cluster.latest(page.key).filter(({ deleted }) => deleted)].map(({ dot }) => dot);
   render();
   return done;
 });
 
-function merge() {
-  const heads = cluster.heads(page.key);
-  page.chosen = heads.map(({ dot }) => dot);
-  const items = [...new Set(heads.flatMap(({ value }) => short(value).split(", ")))];
-  return put(JSON.stringify({ items }));
+const erase = () => attempt(async () => {
+  await page.opening;
+  const done = await cluster.delete(page.key, page.chosen, page.via);
+  if (done.version) page.chosen = [done.version.dot];
+  render();
+  return done;
+});
+
+/** Puts one value in the place of all siblings. */
+function merge(value = reconcile(cluster.heads(page.key))) {
+  page.chosen = cluster.latest(page.key).map(({ dot }) => dot);
+  return put(value);
 }
 
 const kill = (id) => attempt(async () => {
@@ -118,7 +127,7 @@ const kill = (id) => attempt(async () => {
 const revive = (id) => attempt(async () => {
   const started = performance.now();
   const { hintsDelivered } = await cluster.revive(id);
-  if (hintsDelivered && !(await cluster.handedOver(started))) say(`${id} is back`, `${hintsDelivered === 1 ? "A write was" : `${hintsDelivered} writes were`} handed over to it.`);
+  if (hintsDelivered && !(await cluster.handedOver(started))) say(`${id} is back`, `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} handed over to it.`);
   if (!hintsDelivered) say(`${id} is back`, missed(id));
   refresh();
   render();
@@ -207,7 +216,7 @@ function schedule() {
   page.drawing = true;
   setTimeout(() => {
     page.drawing = false;
-    if (page.result && !page.isPlaying) { const [title, text] = take(words(page.result)); headline(title, text); }
+    if (page.result && !page.isPlaying) headline(...take(words(page.result)));
     page.result = null;
     refresh();
     if (!document.hidden) render();
@@ -219,11 +228,11 @@ function take(story) {
   page.last = story;
   closeMessage();
   trace.show({ ok: true, list: cluster.ids, outcome: {}, ...story });
-  return story.summary ? [story.summary.title, story.summary.text] : movementWords(story);
+  return story.summary ? [story.summary.title, story.summary.text, story.summary.values] : movementWords(story);
 }
 
 function replay(story) {
-  const [title, text] = take(story);
+  const [title, text, values] = take(story);
   headline(story.summary ? `${story.kind === "get" ? "Get" : story.kind === "put" ? "Put" : "Delete"} ${story.key}` : title, story.micros ? `In slow motion: it really took ${millis(story.micros)}.` : "In slow motion.");
   document.body.classList.add("replaying");
   page.isPlaying = story;
@@ -231,8 +240,8 @@ function replay(story) {
     if (page.isPlaying !== story) return;
     page.isPlaying = null;
     document.body.classList.remove("replaying");
-    headline(title, text);
-    $("live").textContent = `${title}. ${text}`;
+    headline(title, text, values);
+    $("live").textContent = `${title}. ${$("said").querySelector("p").textContent}`;
     render();
   });
 }
@@ -254,6 +263,7 @@ function movementWords({ kind, messages, count }) {
   const first = messages[0];
   const what = count === 1 ? "a write" : `${count} writes`;
   const names = (end) => [...new Set(messages.filter(({ hint }) => hint).map((message) => message[end]))].sort();
+  if (kind === "copy") return [`${first.to} copied ${first.text} from ${first.from}`, "It lacked the partition, so it took all of it. No trees were compared."];
   return kind === "handoff"
     ? [`${and(names("from"))} handed ${what} over`, `${count === 1 ? "It was" : "They were"} kept until ${and(names("to"))} could be reached again.`]
     : [`${first.from} and ${first.to} found ${first.text} that differed, and repaired ${count === 1 ? "it" : "them"}`, "They compared their hash trees, and went down to what was different."];
@@ -268,9 +278,9 @@ function say(title, text) {
   headline(title, text);
 }
 
-function headline(title, text) {
+function headline(title, text, values = []) {
   page.ownersSaid = "";
-  $("said").replaceChildren(h("h2", {}, title), h("p", {}, text));
+  $("said").replaceChildren(h("h2", {}, title), h("p", {}, drawValues(values), text));
 }
 
 // --- drawing
@@ -299,9 +309,7 @@ function render() {
 function renderHealth() {
   const paused = cluster.ids.filter((id) => cluster.isPaused(id));
   const down = cluster.ids.filter((id) => !cluster.isUp(id) && !paused.includes(id));
-  const waiting = cluster.waitingFor({ atDown: true });
-  const count = Object.values(waiting).reduce((a, b) => a + b, 0);
-  const waits = count ? `${count.toLocaleString("en")} ${count === 1 ? "write waits" : "writes wait"} for ${and(Object.keys(waiting).sort())}` : "";
+  const waits = waitingWords(cluster);
   const slow = cluster.faults.filter(({ cut }) => !cut).length;
   const cuts = cluster.cuts.size;
   const disks = cluster.slowDisks;
@@ -342,10 +350,9 @@ function renderTunables() {
 
 function renderConsequence(config, preview = false) {
   const fitting = { n: config.n, r: Math.min(config.r, config.n), w: Math.min(config.w, config.n) };
-  const { fresh, short: first, also } = consequence(fitting, cluster.workload);
-  $("consequence").className = `consequence ${fresh ? "" : "some"} ${preview ? "preview" : ""}`;
-  const waiting = Object.keys(cluster.waitingFor()).sort();
-  $("consequence").replaceChildren(h("span", {}, fresh && waiting.length ? `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.` : first), " ", h("span", {}, also));
+  const { isSure, reads, also } = outlook(cluster, page.key, fitting);
+  $("consequence").className = `consequence ${isSure ? "" : "some"} ${preview ? "preview" : ""}`;
+  $("consequence").replaceChildren(h("span", {}, reads), " ", h("span", {}, also));
 }
 
 function renderWorkload() {
@@ -363,8 +370,8 @@ const canFollow = (version, heads) => !!version.context || (heads.length === 1 &
 
 function renderAfter() {
   const history = cluster.versions.get(page.key) ?? [];
-  const heads = cluster.heads(page.key);
-  const options = [...(heads.length > 1 ? [{ dots: heads.map(({ dot }) => dot), text: "both" }] : []), ...[...history].reverse().filter((version) => canFollow(version, heads)).map(({ dot, name }) => ({ dots: [dot], text: name })), { dots: [], text: "nothing" }];
+  const heads = cluster.latest(page.key);
+  const options = [...(heads.length > 1 ? [{ dots: heads.map(({ dot }) => dot), text: heads.length === 2 ? "both" : "all" }] : []), ...[...history].reverse().filter((version) => canFollow(version, heads)).map(({ dot, name }) => ({ dots: [dot], text: name })), { dots: [], text: "nothing" }];
   $("after-box").hidden = !history.length;
   $("after").replaceChildren(...options.map(({ dots, text }) => h("option", { value: dots.join(), selected: dots.join() === page.chosen.join() }, text)));
 }
@@ -558,6 +565,7 @@ async function start() {
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
   $("get").onclick = get;
+  $("delete").onclick = erase;
   $("heal").onclick = heal;
   $("writing").onchange = () => work($("writing").checked, false);
   $("chaos").onchange = () => work(true, $("chaos").checked);

@@ -11,6 +11,7 @@ export function purpose({ kind }, { from, to, what, sent, hint, key, text, lost 
   if (from === "you") return `Your ${kind} request.`;
   if (to === "you") return what === "refused" ? "The request has failed." : kind === "get" ? "The result of the read." : "The write has succeeded.";
   if (what === "compare") return `They compared their hash trees: ${text} differed.`;
+  if (kind === "copy") return `${from} sends the whole partition, ${text}, which ${to} lacked.`;
   if (kind === "handoff") return what === "ack" ? `${from} has stored ${key}, so ${to} can drop its hint.` : `${from} hands over ${key}, which it kept for ${to}.`;
   if (sent?.what === "forward") return `${from} passes the request on, for ${to} to coordinate.`;
   if (sent?.what === "repair") return `Read repair: ${to} had answered with less than this.`;

@@ -84,7 +84,7 @@ function outcomes(trace, messages) {
 }
 
 /** Adds versions and words, as the answer gives them. */
-export function named(story, answer, problem, versions, heads) {
+export function named(story, answer, problem, versions, latest) {
   const byName = (name) => versions.find((version) => version.name === name);
   if (problem) {
     const title = problem.status === 503 ? "Refused" : problem.title;
@@ -92,37 +92,67 @@ export function named(story, answer, problem, versions, heads) {
   }
   if (story.kind === "get") {
     const found = answer.siblings.map(({ version }) => byName(version)).filter(Boolean);
-    return { ...story, found, context: answer.context, summary: readWords(story, answer, found, heads) };
+    return { ...story, found, context: answer.context, summary: readWords(story, answer, found, latest) };
   }
   return { ...story, version: byName(answer.version), summary: writeWords(story, answer) };
 }
 
-function readWords(story, { siblings, repaired }, found, heads) {
-  const names = (versions) => and(versions.map(({ name }) => name));
-  // With a small R a read may ask the wrong nodes.
-  const missed = found.length === siblings.length ? heads.filter((head) => !found.includes(head)) : [];
-  const title = missed.length ? `The read found ${names(found) || "nothing"}, and missed ${names(missed)}` : !siblings.length ? "There is no such key yet" : siblings.length > 1 ? `${siblings.length} versions, and neither has seen the other` : found.length ? `${found[0].name} is the newest version` : "There is one version";
-  return { title, text: `${after(story, story.config.r)} had answered.${repaired.length ? ` ${and(repaired)} had missed a write and has it now.` : ""}` };
+const names = (versions) => and(versions.map(({ name }) => name));
+const distinct = (words) => [...new Set(words)];
+
+/** The nodes whose answers had come when the request was answered. */
+const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
+
+function readWords(story, { siblings, repaired }, found, latest) {
+  const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));
+  const answered = quorum(story);
+  const others = answered.filter((id) => !story.list.slice(0, story.config.n).includes(id));
+  const standing = others.length === 1 ? "a stand-in" : "stand-ins";
+  const who = !others.length ? "" : others.length === answered.length ? `, only ${standing}` : `, ${and(others)} as ${standing}`;
+  const text = [answered.length && `${and(answered)} answered${who}.`, repaired.length && `Read repair sends ${and(repaired)} what was missing.`];
+  return { title: readTitle(siblings.length, found, latest), text: text.filter(Boolean).join(" "), values };
 }
 
-const after = ({ micros, config }, need) => (micros ? `Answered after ${millis(micros)}, when ${need} of ${config.n}` : `Answered when ${need} of ${config.n}`);
+function readTitle(count, found, latest) {
+  if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
+  // A read returns no tombstones: it has missed one only if it returns what that has replaced.
+  const isOld = found.some((version) => !latest.includes(version));
+  const missed = latest.filter((version) => !found.includes(version) && (!version.deleted || isOld));
+  if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
+  if (!count) return `The read found nothing${latest.length ? ": the key is deleted" : ""}`;
+  return `The read found ${names(found)}${count > 1 ? ", which have not seen each other" : ""}`;
+}
 
-function writeWords(story, { version, replicas, preferenceList }) {
+function writeWords(story, { version, replicas, detail }) {
+  if (!replicas) return { title: "There is nothing to delete", text: `The nodes say: ${detail}.` };
+  const inLine = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
   const done = replicas.filter(({ ok }) => ok);
-  const stored = [...new Set(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node))].sort((a, b) => preferenceList.indexOf(a) - preferenceList.indexOf(b));
-  const kept = done.filter(({ hintFor }) => hintFor).map(({ node, hintFor }) => `${node} keeps it for ${hintFor}`);
-  return { title: `${version ?? "It"} is stored on ${and(stored)}${kept.length ? `; ${and(kept)}` : ""}`, text: `${after(story, story.config.w)} had it.` };
+  const stored = inLine(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));
+  const hints = done.filter(({ hintFor }) => hintFor);
+  const holders = inLine(hints.map(({ node }) => node));
+  const targets = inLine(hints.flatMap(({ hintFor }) => hintFor.split(", "))).filter((id) => !stored.includes(id));
+  const what = story.kind === "delete" ? `The tombstone ${version ?? ""}`.trim() : version ?? "The write";
+  const where = stored.length ? `is stored on ${and(stored)}` : holders.length ? "has reached no owner" : "is stored";
+  const kept = targets.length ? `; ${and(holders)} ${holders.length === 1 ? "keeps" : "keep"} it for ${and(targets)}` : "";
+  const had = quorum(story);
+  return { title: `${what} ${where}${kept}`, text: had.length ? `Answered after ${millis(story.micros)}, when ${and(had)} had it.` : "Enough nodes have it." };
 }
 
 /** Hints that were delivered. */
 export function handoff(deliveries) {
   const messages = deliveries.slice(0, 12).flatMap(({ from, to, key }, i) => [
     { at: i * 90, took: 600, from, to, what: "write", hint: to, key }, { at: i * 90 + 660, took: 300, from: to, to: from, what: "ack", key }]);
-  return { kind: "handoff", ok: true, messages, count: deliveries.length, endAt: Math.max(...messages.map(({ at, took }) => at + took)), keys: [...new Set(deliveries.map(({ key }) => key))] };
+  const keys = distinct(deliveries.map(({ key }) => key));
+  return { kind: "handoff", ok: true, messages, count: keys.length, endAt: Math.max(...messages.map(({ at, took }) => at + took)), keys };
 }
 
-/** Two replicas that were found to differ. Which of them had missed something is not told. */
-export function repair({ a, b, keysDiffering, partition }) {
-  const messages = [{ at: 0, took: 600, from: a, to: b, what: "compare", text: keysDiffering === 1 ? "1 key" : `${keysDiffering} keys` }];
+/** Two replicas that were found to differ; which of them had missed something is not told. Or a new owner that copied a partition. */
+export function repair({ a, b, keysDiffering, partition, copied }) {
+  const text = keysDiffering === 1 ? "1 key" : `${keysDiffering} keys`;
+  if (copied) {
+    const messages = [{ at: 0, took: 600, from: b, to: a, what: "write", text }];
+    return { kind: "copy", ok: true, messages, count: keysDiffering, endAt: 600, partition, outcome: { [a]: `copied ${text}`, [b]: "sent the partition" } };
+  }
+  const messages = [{ at: 0, took: 600, from: a, to: b, what: "compare", text }];
   return { kind: "repair", ok: true, messages, count: keysDiffering, endAt: 600, partition, outcome: { [a]: "the same again", [b]: "the same again" } };
 }

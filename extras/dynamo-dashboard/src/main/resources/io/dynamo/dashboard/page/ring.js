@@ -274,7 +274,7 @@ export function createRing(root, cluster, act, player) {
   /** Around the coordinator: one piece for each answer that is needed, filled as they come. */
   function drawQuorum(story, t) {
     if (!items.has(story.coordinator) || !story.ok || t < story.start) { layers.quorum.replaceChildren(); return; }
-    const need = story.kind === "put" ? story.config.w : story.config.r;
+    const need = story.kind !== "get" ? story.config.w : story.config.r;
     const have = story.acks.filter(({ at }) => at <= t).length;
     const [x, y] = view.size.at(story.coordinator);
     layers.quorum.replaceChildren(...Array.from({ length: need }, (_, i) =>

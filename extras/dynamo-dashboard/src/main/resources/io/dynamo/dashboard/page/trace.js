@@ -75,7 +75,7 @@ export function createTrace(root, inspect) {
   return { show, frame, forget };
 }
 
-const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", delete: "Delete", handoff: "Handed over", repair: "Repaired" })[kind];
+const subject = ({ kind, key, version }) => ({ put: `Put ${version?.name ?? key}`, get: "Get", delete: "Delete", copy: "Copied", handoff: "Handed over", repair: "Repaired" })[kind];
 
 function rowsOf({ messages, outcome = {}, list = [] }) {
   const part = new Set([...messages.flatMap(({ from, to }) => [from, to]), ...Object.keys(outcome)]);
@@ -99,8 +99,8 @@ function arrow(message, scale, y) {
 }
 
 function moment({ kind, config }, x, height, left, right) {
-  const need = kind === "put" ? config.w : config.r;
-  const text = `${need} of ${config.n} ${kind === "put" ? (need === 1 ? "has it" : "have it") : "answered"}`;
+  const need = kind !== "get" ? config.w : config.r;
+  const text = `${need} of ${config.n} ${kind !== "get" ? (need === 1 ? "has it" : "have it") : "answered"}`;
   const half = text.length * 3.3;
   return [
     s("rect", { class: "late", x, y: TOP, width: Math.max(0, right - x), height: height - TOP - 4 }),

@@ -35,7 +35,11 @@ export function drawTrees(root, { cluster, key, pair, choose, compare }) {
     picture({ a, b, key, keys, levels: levels.length ? levels : [[{ path: "", a: "", b: isDifferent ? " " : "" }]], label: (id, name) => (name !== key ? name : holds(id) ? `${key} ${holds(id)}` : `no ${key}`) }, Math.min(root.clientWidth, 800)));
 }
 
-const last = ({ a, b, at, hashesCompared, keysDiffering }) => `At ${new Date(at).toLocaleTimeString("en-GB")}, ${a} and ${b} compared ${hashesCompared} hashes, and repaired ${keysDiffering === 1 ? "the one key" : `the ${keysDiffering} keys`} that differed.`;
+function last({ a, b, at, hashesCompared, keysDiffering, copied }) {
+  const keys = keysDiffering === 1 ? "the one key" : `the ${keysDiffering} keys`;
+  const did = copied ? `${a} copied ${keys} of this partition from ${b}` : `${a} and ${b} compared ${hashesCompared} hashes, and repaired ${keys} that differed`;
+  return `At ${new Date(at).toLocaleTimeString("en-GB")}, ${did}.`;
+}
 
 const CELLS = 16;
 const differ = (node) => node.a !== node.b;

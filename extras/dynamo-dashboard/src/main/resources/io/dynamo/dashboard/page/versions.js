@@ -1,18 +1,24 @@
 // @ts-check
 // The history of a key: versions, what each of them replaced, and what was never decided.
 import { h, s, token } from "./draw.js";
+import { mergeForm } from "./merge.js";
+import { and } from "./requests.js";
 
-const COLUMN = 118;
+const COLUMN = 132;
 const LANE = 92;
 
-/** What a person wants to see of a value. @param {string} value */
-export function short(value) {
-  try {
-    const parsed = JSON.parse(value);
-    const parts = (x) => (x && typeof x === "object" ? Object.values(x).flatMap(parts) : [String(x)]);
-    return parts(parsed).join(", ");
-  } catch { return value; }
-}
+const VALUE_MAX = 300; // characters
+
+const names = (versions) => and(versions.map(({ name }) => name));
+const subscript = (number) => [...String(number)].map((digit) => String.fromCharCode(0x2080 + Number(digit))).join("");
+const actor = ({ node, incarnation }) => `${node || "↻"}${incarnation ? subscript(incarnation) : ""}`;
+const badge = (entry) => (entry.node ? token(entry.node, "", actor(entry)) : h("span", { class: "token retry" }, actor(entry)));
+const counters = ({ from = 1, counter }) => (from === counter ? `${counter}` : `${from}–${counter}`);
+const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
+
+/** The values that a read has returned, as they were written. */
+export const drawValues = (values) => values.map(({ name, value }) => h("span", { class: "found" },
+  name && h("span", { class: `chip ${values.length > 1 ? "sibling" : ""}` }, name), " ", h("code", {}, value.length > VALUE_MAX ? `${value.slice(0, VALUE_MAX)}…` : value), " "));
 
 /** @param {HTMLElement} root */
 export function drawVersions(root, { cluster, key, chosen, choose, merge, canFollow }) {
@@ -23,15 +29,15 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
       : "No versions yet. The first put makes v1, and each one after it a new version."));
     return;
   }
-  const heads = cluster.heads(key);
+  const heads = cluster.latest(key);
   // The put to come is drawn as well, so that it is seen beforehand whether it makes a branch.
-  const next = { dot: "next", name: "next put", value: "", parents: chosen, clock: {} };
+  const next = { dot: "next", name: "next put", value: "", parents: chosen };
   const history = cluster.can.write ? [...written, next] : written;
   const placed = lanes(history);
   const column = Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
   const x = (v) => placed.get(v.dot).column * column + column / 2;
-  const height = 26 + (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * LANE;
-  const y = (v) => 42 + placed.get(v.dot).lane * LANE;
+  const height = (Math.max(...[...placed.values()].map(({ lane }) => lane)) + 1) * LANE;
+  const y = (v) => 16 + placed.get(v.dot).lane * LANE;
   const byDot = new Map(history.map((v) => [v.dot, v]));
   const edges = history.flatMap((v) => v.parents.filter((dot) => byDot.has(dot)).map((dot) => {
     const [from, to] = [byDot.get(dot), v];
@@ -46,38 +52,60 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     const mayFollow = canFollow(v, heads);
     const button = h("button", { type: "button", disabled: !mayFollow, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
-      h("span", { class: "value" }, v.deleted ? "deleted" : short(v.value)), h("span", { class: "clock" }, Object.entries(v.clock).map(([id, n]) => `${id}:${n}`).sort().join(" ")));
+      h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value),
+      h("span", { class: "clock" }, h("b", {}, `${actor(v.write)}:${v.write.counter}`), v.seen.length > 0 && ` saw ${v.seen.map((entry) => `${actor(entry)}:${counters(entry)}`).join(" ")}`));
     return [button, about];
   });
   const graph = h("div", { class: "graph", style: `width:${history.length * column}px;height:${height}px` }, s("svg", { width: history.length * column, height, "aria-hidden": "true" }, ...edges), dots);
   const before = root.querySelector(".graph-scroll");
   const stay = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
-  root.replaceChildren(scroller, heads.length > 1 ? conflict(heads, cluster.can.write && merge) : single(heads[0], written, chosen));
+  const values = heads.filter(({ deleted }) => !deleted);
+  const verdict = values.length && heads.length > 1 ? conflict(heads, values) : h("p", { class: "verdict" }, single(heads, written, cluster.can.write && chosen));
+  root.replaceChildren(scroller, verdict, ...(cluster.can.write && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
   scroller.scrollLeft = stay;
 }
 
-function single(head, history, chosen) {
-  if (!head) return h("div", { class: "verdict" }, h("p", {}, "The key is deleted. Its tombstone stays until every node knows of it."));
-  const from = history.filter(({ dot }) => chosen.includes(dot));
-  const branches = from.length && !from.includes(head);
-  return h("div", { class: "verdict" }, h("p", {}, branches
-    ? `The next put continues from ${from.map(({ name }) => name).join(" and ")}, whose writer has not seen ${head.name}. That will make a second branch.`
-    : history.length > 1 ? `${head.name} has seen all the others, so it replaces them. To make a conflict, choose an older version and put.` : "Each version remembers which ones its writer had seen. That is its vector clock."));
+/** @param {string[] | false} chosen what the next put replaces, if there can be one */
+function single(heads, history, chosen) {
+  const [head] = heads;
+  if (!head) return "No node is known to hold any of these versions now.";
+  if (head.deleted) return `The key is deleted. The tombstone ${head.name} stays for a while, so that no old copy brings the key back.`;
+  if (chosen && !chosen.includes(head.dot)) {
+    const from = names(history.filter(({ dot }) => chosen.includes(dot)));
+    return `The next put ${from ? `continues from ${from}, and has` : "replaces nothing: it has"} not seen ${head.name}. That will make a second branch.`;
+  }
+  if (history.length === 1) return `${head.name} is write ${head.write.counter} of ${actor(head.write)}. Each version also remembers the writes that it had seen: together, its vector clock.`;
+  const hasSeenAll = history.every((other) => other === head || hasSeen(head, other));
+  const why = hasSeenAll ? `${head.name} has seen all the others, so it replaces them.` : `${head.name} is the only version that is left.`;
+  return chosen ? `${why} To make a conflict, choose an older version and put.` : why;
 }
 
-/** Why neither wins: the clocks, entry by entry. */
-function conflict(heads, merge) {
-  const clocks = heads.map(({ clock }) => clock);
-  const ids = [...new Set(clocks.flatMap((one) => Object.keys(one)))].sort();
-  const most = Object.fromEntries(ids.map((id) => [id, Math.max(...clocks.map((one) => one[id] ?? 0))]));
-  const split = Object.fromEntries(ids.map((id) => [id, new Set(clocks.map((one) => one[id] ?? 0)).size > 1]));
+/** Why none wins: no one's own write is among those that another had seen. */
+function conflict(heads, values) {
+  const entry = (of, text) => h("span", { class: "entry-of" }, badge(of), text);
+  const row = ({ name, write, seen }) => h("tr", {}, h("th", { scope: "row" }, name), h("td", {}, entry(write, write.counter)),
+    h("td", {}, seen.length ? seen.map((one) => entry(one, counters(one))) : "nothing"));
+  const isShared = new Set(heads.map(({ write }) => actor(write))).size < heads.length;
+  const outcome = values.length < heads.length ? `A delete removes only what it had seen, so ${names(values)} ${values.length === 1 ? "stays" : "stay"}.`
+    : isShared ? "A dot only numbers a write: a higher one replaces nothing that it had not seen." : "A dot numbers a write, which replaces only the dots that it had seen.";
   return h("div", { class: "verdict split" },
     h("table", { class: "clocks" },
-      h("thead", {}, h("tr", {}, h("th", {}, "Writes seen of"), ids.map((id) => h("th", { scope: "col" }, token(id))))),
-      h("tbody", {}, heads.map((head, i) => h("tr", {}, h("th", { scope: "row" }, head.name), ids.map((id) => h("td", { class: split[id] && (clocks[i][id] ?? 0) === most[id] ? "more" : "" }, String(clocks[i][id] ?? 0))))))),
-    h("div", {}, h("p", {}, "Each has seen a write that the other has not. So neither is newer, and both are kept until a writer merges them."),
-      merge && h("button", { type: "button", id: "merge", onclick: merge }, "Merge and put")));
+      h("thead", {}, h("tr", {}, h("td"), h("th", { scope: "col" }, "Its dot"), h("th", { scope: "col" }, "Had seen"))),
+      h("tbody", {}, heads.map(row))),
+    h("p", {}, `${names(heads)} have not seen each other. ${outcome}`));
+}
+
+/** Explains the entries of clocks that are more than the name of a node. */
+function footnotes(history) {
+  const entries = history.flatMap(({ write, seen }) => [...seen, write]);
+  const restarted = entries.findLast(({ node, incarnation }) => node && incarnation);
+  const retried = entries.findLast(({ node }) => !node);
+  const note = (entry, text) => h("p", { class: "verdict footnote" }, badge(entry), text);
+  return [
+    restarted && note(restarted, ` is ${restarted.node} counting anew, as after a restart, so that no number is used twice.`),
+    retried && note(retried, " is a write that was retried at another node. With a dot of its own, it is stored only once."),
+  ].filter(Boolean);
 }
 
 /** Along the own lane, then over to the other in the gap between two columns, where no words stand. */

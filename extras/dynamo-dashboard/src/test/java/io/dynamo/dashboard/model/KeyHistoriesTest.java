@@ -47,6 +47,38 @@ class KeyHistoriesTest {
         assertThat(versions.get(1).parents()).isEmpty();
     }
 
+    /** A fallback learns of earlier writes only from the context, which may have gaps. */
+    @Test
+    void versionInAGapOfTheClock_isNeitherSeenNorReplaced() {
+        histories.watch("k");
+        histories.stored("a", record("1", "2", "3"));
+        ClockEntry dot = new ClockEntry("c", "c1", 1);
+        histories.stored(
+                "c", single(dot, List.of(new ClockEntry("a", "a1", 1), dot), List.of(new ClockEntry("a", "a1", 3))));
+
+        KeyHistories.View view = histories.view("k").orElseThrow();
+        assertThat(view.heads()).containsExactly("a1:2", "c1:1");
+        assertThat(view.versions())
+                .filteredOn(view.versions().get(3)::hasSeen)
+                .extracting(Version::name)
+                .containsExactly("v1", "v3");
+    }
+
+    @Test
+    void retriedWrite_whoseDotNamesNoNode_isMatchedToItsVersion() {
+        histories.watch("k");
+        ClockEntry dot = new ClockEntry("", "r1", 1);
+        histories.stored("c", single(dot, List.of(dot), List.of()));
+
+        assertThat(histories.written("k", "c", "0", Context.none(), Context.none()))
+                .isCompletedWithValueMatching(version -> version.coordinator().equals("C"));
+    }
+
+    private static LocalRecord single(ClockEntry dot, List<ClockEntry> clock, List<ClockEntry> detached) {
+        LocalVersion version = new LocalVersion(dot, Instant.EPOCH, Optional.of(new byte[] {'0'}));
+        return new LocalRecord("data", "k", List.of(version), clock, detached, List.of());
+    }
+
     /** All siblings are written by one node. */
     private static LocalRecord record(String... siblings) {
         List<LocalVersion> versions = IntStream.range(0, siblings.length)
@@ -55,6 +87,7 @@ class KeyHistoriesTest {
                         Instant.ofEpochMilli(i),
                         Optional.of(siblings[i].getBytes(StandardCharsets.UTF_8))))
                 .toList();
-        return new LocalRecord("data", "k", versions, List.of(new ClockEntry("a", "a1", siblings.length)), List.of());
+        return new LocalRecord(
+                "data", "k", versions, List.of(new ClockEntry("a", "a1", siblings.length)), List.of(), List.of());
     }
 }

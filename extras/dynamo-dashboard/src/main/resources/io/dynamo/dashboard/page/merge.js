@@ -1,0 +1,66 @@
+// @ts-check
+// Three ways to turn siblings into one value. The result is shown before it is written.
+import { h } from "./draw.js";
+import { and } from "./requests.js";
+
+const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
+const distinct = (values) => [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
+
+/** Objects are joined field by field, and numbers give the largest. Anything else that differs becomes a list of all items. */
+function join(all) {
+  const values = distinct(all);
+  if (values.length === 1) return values[0];
+  if (values.every((value) => typeof value === "number")) return Math.max(...values);
+  if (!values.every(isObject)) return distinct(values.flat());
+  const field = (name) => join(values.filter((value) => Object.hasOwn(value, name)).map((value) => value[name]));
+  return Object.fromEntries(distinct(values.flatMap(Object.keys)).map((name) => [name, field(name)]));
+}
+
+const lastOf = (siblings) => siblings.reduce((a, b) => (b.at >= a.at ? b : a));
+
+const STRATEGIES = {
+  edit: {
+    name: "Keep and edit",
+    value: (siblings) => `[${siblings.map(({ value }) => value).join(",")}]`,
+    words: () => "The siblings side by side: you decide what stays.",
+  },
+  last: {
+    name: "Last write wins",
+    value: (siblings) => lastOf(siblings).value,
+    words(siblings) {
+      const lost = siblings.filter((version) => version !== lastOf(siblings)).map(({ name }) => name);
+      return `${lastOf(siblings).name} has the latest timestamp. ${and(lost)} ${lost.length === 1 ? "is" : "are"} dropped.`;
+    },
+  },
+  merge: {
+    name: "Merge",
+    value: (siblings) => JSON.stringify(join(siblings.map(({ value }) => JSON.parse(value)))),
+    words: () => "Every field and item; of numbers, the largest.",
+  },
+};
+
+/** The value that a strategy makes of siblings. @param {"edit" | "last" | "merge"} strategy */
+export const reconcile = (siblings, strategy = "merge") => (siblings.length ? STRATEGIES[strategy].value(siblings) : "null");
+
+/** What the person has chosen and typed outlives a redrawing, until there are other siblings. */
+let draft = { of: "", strategy: "", text: "" };
+
+/** @param {(value: string) => void} put */
+export function mergeForm(siblings, put) {
+  const of = siblings.map(({ dot, at }) => `${dot} ${at}`).join();
+  const result = h("input", { id: "merged", "aria-label": "The result", spellcheck: "false", oninput: () => { draft.text = result.value; } });
+  const words = h("span", { id: "strategy-words" });
+  const buttons = Object.entries(STRATEGIES).map(([strategy, { name }]) => h("button", { type: "button", id: `strategy-${strategy}`, onclick: () => choose(strategy) }, name));
+
+  function choose(strategy, text = reconcile(siblings, strategy)) {
+    draft = { of, strategy, text };
+    for (const button of buttons) button.setAttribute("aria-pressed", String(button.id === `strategy-${strategy}`));
+    words.textContent = STRATEGIES[strategy].words(siblings);
+    Object.assign(result, { value: text, readOnly: strategy !== "edit" });
+  }
+
+  if (draft.of === of) choose(draft.strategy, draft.text); else choose("merge");
+  return h("form", { class: "merging", autocomplete: "off", onsubmit: (event) => { event.preventDefault(); put(draft.text); } },
+    h("div", { class: "row" }, h("div", { class: "segments", role: "group", "aria-label": "How to reconcile" }, buttons), words),
+    h("div", { class: "row" }, result, h("button", { type: "submit", id: "merge" }, "Put the result")));
+}

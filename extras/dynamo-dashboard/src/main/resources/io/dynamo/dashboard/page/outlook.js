@@ -1,0 +1,53 @@
+// @ts-check
+// What the top of the page says about reads and writes, given the state of the cluster.
+import { consequence } from "./quorum.js";
+import { and } from "./requests.js";
+
+const HINTS_LISTED = 100; // by the server
+
+/** How many writes wait, and for whom; empty if none does. */
+export function waitingWords(cluster) {
+  const waiting = cluster.waitingFor({ atDown: true });
+  const copies = Object.values(waiting).reduce((a, b) => a + b, 0);
+  if (!copies) return "";
+  // Several nodes may keep one write, each for several owners. Only the listed hints have keys to tell writes apart.
+  const hints = cluster.hints();
+  const counts = [...cluster.nodes.values()].flatMap((node) => [...Object.values(node.hints), ...Object.values(node.missedWrites)]);
+  const count = Math.max(new Set(hints.map(({ key }) => key)).size, ...counts);
+  const isExact = hints.length < HINTS_LISTED && (count >= copies || hints.length >= copies);
+  return `${isExact ? "" : "At least "}${count.toLocaleString("en")} ${count === 1 ? "write waits" : "writes wait"} for ${and(Object.keys(waiting).sort())}`;
+}
+
+/** What a read and a write can expect with these settings. R + W > N promises something only while the owners themselves answer. */
+export function outlook(cluster, key, config) {
+  const { fresh, short, also } = consequence(config, cluster.workload);
+  const doubt = unreadable(cluster, key) || (fresh ? doubtful(cluster, key, config) : "");
+  return { isSure: fresh && !doubt, reads: doubt || short, also: standIns(cluster, key, config) || also };
+}
+
+const holds = ({ own, hint }, version) => [...own, ...(hint?.versions ?? [])].includes(version);
+
+function unreadable(cluster, key) {
+  if (cluster.ids.some((id) => cluster.isElsewhere(id))) return "";
+  const holdings = cluster.holdings(key);
+  const gone = cluster.heads(key).findLast((version) => !cluster.ids.some((id) => cluster.isUp(id) && holds(holdings[id], version)));
+  return gone ? `No running node has ${gone.name}.` : "";
+}
+
+function doubtful(cluster, key, { r }) {
+  const waiting = Object.keys(cluster.waitingFor({ atDown: true }));
+  if (waiting.length) return `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.`;
+  if (cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id))) return "With stand-ins, a read can miss a write.";
+  const holdings = cluster.holdings(key);
+  const owners = cluster.primaries(key).filter((id) => !cluster.isElsewhere(id));
+  const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);
+  return rare ? `A read can miss ${rare.name}.` : "";
+}
+
+function standIns(cluster, key, { n, r, w }) {
+  const running = cluster.ids.filter((id) => cluster.isUp(id)).length;
+  if (running < Math.max(r, w)) return `Too few nodes run to ${[running < r && "read", running < w && "write"].filter(Boolean).join(" or ")}.`;
+  const down = cluster.listOf(key).slice(0, n).filter((id) => !cluster.isUp(id)).length;
+  if (!down) return "";
+  return n === 1 ? "The key’s only owner is down." : `${down} of the key’s ${n} owners ${down === 1 ? "is" : "are"} down.`;
+}
