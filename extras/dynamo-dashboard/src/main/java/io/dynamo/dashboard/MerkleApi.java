@@ -164,7 +164,7 @@ final class MerkleApi {
         String key = key(ctx);
         int partition = ring.place(key).partition();
         held.add(partition);
-        backend.running().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
+        backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
         log.add(EventLog.Kind.NODE, "Anti-entropy is held back for the partition of " + key, List.of());
         return new Held(partition, HOLD.toSeconds());
     }
@@ -176,7 +176,7 @@ final class MerkleApi {
 
     private void release(int partition) {
         if (held.remove(partition)) {
-            backend.running().forEach(node -> node.inspect().postponeComparisons(partition, Duration.ZERO));
+            backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, Duration.ZERO));
         }
     }
 
