@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class DataApi {
 
     /** How long a response waits for the replicas beyond the quorum, to include their results. */
-    private static final long LATE_MILLIS_MAX = 400;
+    private static final long LATE_MILLIS_MAX = 1_000;
 
     private static final int KEYS_MAX = 10_000;
     private static final List<String> PUT_FIELDS = List.of("value", "context", "node");

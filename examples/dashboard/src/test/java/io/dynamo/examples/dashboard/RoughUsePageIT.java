@@ -119,6 +119,26 @@ class RoughUsePageIT extends PageFixture {
         }
     }
 
+    /** The coordinator waits 50 ms for late answers. */
+    @Test
+    void slowFallback_isInTheHeadlineThePictureAndTheLog() {
+        ApiClient api = new ApiClient(server.port());
+        List<String> list = api.get("/api/ring/key/slow").texts("/preferenceList");
+        String owner = list.get(2);
+        String fallback = list.get(3);
+        api.post("/api/nodes/" + owner + "/kill", "");
+        api.post("/api/nodes/" + fallback + "/disk", "{\"delayMillis\": 350}");
+        try (BrowserContext context = window(1440, 1000)) {
+            Page page = open(context);
+            page.fill("#key", "slow");
+            page.click("#put");
+
+            assertThat(page.locator("#said h2")).containsText(fallback + " keeps it for " + owner);
+            assertThat(page.locator("#trace .outcome.hint")).hasText("keeps it for " + owner);
+            assertThat(page.locator("#so-far")).containsText(fallback + " (for " + owner + ") stored it");
+        }
+    }
+
     @Test
     void manySiblings_leaveTheDiscsInPlace() {
         ApiClient api = new ApiClient(server.port());

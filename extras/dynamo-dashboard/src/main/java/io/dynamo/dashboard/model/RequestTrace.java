@@ -76,6 +76,7 @@ public record RequestTrace(
      * The result of the request at one replica.
      *
      * @param ok whether it reported success in time
+     * @param late whether it succeeded, but its answer was late or lost
      * @param micros when its answer arrived or, without an answer, when the request was sent
      * @param doneMicros the time from sending the request until the replica had finished
      * @param backMicros the answer's time in flight
@@ -84,6 +85,7 @@ public record RequestTrace(
     public record Replica(
             String node,
             boolean ok,
+            boolean late,
             long micros,
             @JsonIgnore long doneMicros,
             @JsonIgnore long backMicros,
@@ -139,16 +141,24 @@ public record RequestTrace(
             }
             String hintFor = sent.hintFor().isEmpty() ? null : String.join(", ", sent.hintFor());
             Replica replica = messages.stream()
-                    .filter(back -> isAnswer(back, sent))
+                    .filter(back -> isAnswer(back, sent) && !back.lost())
                     .findFirst()
                     .map(back -> new Replica(
                             sent.to(),
                             !back.what().equals(name(What.REFUSED)),
+                            false,
                             back.at() + back.took(),
                             back.at() - sent.at(),
                             back.took(),
                             hintFor))
-                    .orElseGet(() -> new Replica(sent.to(), false, sent.at(), 0, 0, hintFor));
+                    .orElseGet(() -> new Replica(
+                            sent.to(),
+                            false,
+                            messages.stream().anyMatch(back -> isAnswer(back, sent)),
+                            sent.at(),
+                            0,
+                            0,
+                            hintFor));
             replicas.add(replica);
         }
         return replicas;
@@ -158,11 +168,7 @@ public record RequestTrace(
         boolean answers = back.what().equals(name(What.ACK))
                 || back.what().equals(name(What.ANSWER))
                 || back.what().equals(name(What.REFUSED));
-        return answers
-                && !back.lost()
-                && back.from().equals(sent.to())
-                && back.to().equals(sent.from())
-                && back.at() >= sent.at();
+        return answers && back.from().equals(sent.to()) && back.to().equals(sent.from()) && back.at() >= sent.at();
     }
 
     private static String name(What what) {

@@ -15,7 +15,7 @@ public final class Sentences {
             return what + trace.problem();
         }
         List<String> answered = trace.replicas().stream()
-                .filter(RequestTrace.Replica::ok)
+                .filter(replica -> replica.ok() || replica.late())
                 .map(replica -> replica.hintFor() == null
                         ? replica.node()
                         : replica.node() + " (for " + replica.hintFor() + ")")

@@ -26,7 +26,7 @@ public final class Traces {
     private static final int KEPT_MAX = 1_000;
 
     /** Slow replicas may still answer after their coordinator has stopped waiting. */
-    private static final long LATE_MILLIS_MAX = 250;
+    private static final long LATE_MILLIS_MAX = 600;
 
     /** A request of the dashboard that is under way. */
     public record Expected(Operation operation, String node, String key, CompletableFuture<RequestTrace> trace) {

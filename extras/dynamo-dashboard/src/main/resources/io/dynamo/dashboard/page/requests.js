@@ -126,7 +126,7 @@ function readTitle(count, found, latest) {
 function writeWords(story, { version, replicas, detail }) {
   if (!replicas) return { title: "There is nothing to delete", text: `The nodes say: ${detail}.` };
   const inLine = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
-  const done = replicas.filter(({ ok }) => ok);
+  const done = replicas.filter(({ ok, late }) => ok || late);
   const stored = inLine(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));
   const hints = done.filter(({ hintFor }) => hintFor);
   const holders = inLine(hints.map(({ node }) => node));

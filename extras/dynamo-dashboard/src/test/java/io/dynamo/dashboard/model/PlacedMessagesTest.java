@@ -1,6 +1,7 @@
 package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.dynamo.api.NodeEvent.Operation;
 import io.dynamo.api.NodeEvent.RequestDone;
@@ -37,7 +38,7 @@ class PlacedMessagesTest {
                 .containsExactly(
                         new Step(0, 1_000, "A", "B", "write", List.of(), List.of(), false),
                         new Step(3_000, 0, "B", "A", "ack", List.of(), List.of(), true));
-        assertThat(placed.replicas()).extracting(Replica::ok).containsExactly(false);
+        assertThat(placed.replicas()).extracting(Replica::ok, Replica::late).containsExactly(tuple(false, true));
     }
 
     /** Events have wall-clock times and traces monotonic ones, so the replica may seem to start before it was asked. */
