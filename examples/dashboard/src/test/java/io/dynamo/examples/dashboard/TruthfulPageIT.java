@@ -93,6 +93,12 @@ class TruthfulPageIT extends PageFixture {
             put(page, "2", "v2");
             assertThat(page.locator("#panel .footnote")).containsText("E₂ is E counting anew");
 
+            page.click(".version >> text=v1");
+            put(page, "3", "v3");
+            assertThat(page.locator("#merged")).hasValue("3");
+            assertThat(Accessibility.seriousFaults(page)).isEmpty();
+            Accessibility.assertSuitsASmallDarkScreen(page);
+
             api.post("/api/nodes", "");
             api.awaitNodes("A", "B", "C", "D", "E", "F");
             assertThat(api.get("/api/events").json().toString())

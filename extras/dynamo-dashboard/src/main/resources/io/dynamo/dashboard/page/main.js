@@ -98,7 +98,7 @@ const put = (value = $("value").value) => attempt(async () => {
 
 const get = () => attempt(async () => {
   const done = await cluster.get(page.key, page.via);
-  if (done.ok) page.chosen = [...done.found, ...cluster.latest(page.key).filter(({ deleted }) => deleted)].map(({ dot }) => dot);
+  if (done.ok) page.chosen = done.seen.map(({ dot }) => dot);
   render();
   return done;
 });

@@ -34,10 +34,11 @@ function unreadable(cluster, key) {
   return gone ? `No running node has ${gone.name}.` : "";
 }
 
-function doubtful(cluster, key, { r }) {
+function doubtful(cluster, key, { n, r }) {
   const waiting = Object.keys(cluster.waitingFor({ atDown: true }));
   if (waiting.length) return `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.`;
-  if (cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id))) return "With stand-ins, a read can miss a write.";
+  const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
+  if (isBroken && cluster.ids.length > n) return "Stand-ins can miss the last write.";
   const holdings = cluster.holdings(key);
   const owners = cluster.primaries(key).filter((id) => !cluster.isElsewhere(id));
   const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);

@@ -31,7 +31,7 @@ export function consequence({ n, r, w }, workload = undefined) {
   const may = (need) => (n === need ? `needs all ${n} owners` : `works with ${n - need} of ${n} owners down`);
   return {
     fresh,
-    short: fresh ? "A read always finds the last write." : share ? `Expect ${share} old reads after a write.` : "A read can miss the last write.",
+    short: fresh ? "A read always finds the last write." : share ? `Expect ${share} of next reads to be old.` : "A read can miss the last write.",
     also: measured ? `${missed(measured)} reads old, ${ms(measured.readMicros.median)} ms each.` : n - Math.max(r, w) > 0 ? `Works with ${n - Math.max(r, w)} of ${n} owners down.` : n === 1 ? "There is one copy only." : `Needs all ${n} owners, or stand-ins.`,
     long: [
       fresh ? `R + W = ${r + w} is more than N = ${n}: whichever nodes answer a read, one of them has the last write. Only what a fallback keeps can be missed for a moment.` : `R + W = ${r + w} is not more than N = ${n}: a read can miss the last write.${share ? ` Right after it, ${share} do.` : ""}`,

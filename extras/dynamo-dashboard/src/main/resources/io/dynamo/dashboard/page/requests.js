@@ -92,7 +92,11 @@ export function named(story, answer, problem, versions, latest) {
   }
   if (story.kind === "get") {
     const found = answer.siblings.map(({ version }) => byName(version)).filter(Boolean);
-    return { ...story, found, context: answer.context, summary: readWords(story, answer, found, latest) };
+    // A read returns no tombstones. It is taken to have seen them, unless it returns a version that was replaced.
+    const isOld = found.some((version) => !latest.includes(version));
+    const seen = [...found, ...latest.filter(({ deleted }) => deleted && !isOld)];
+    const missed = latest.filter((version) => !seen.includes(version));
+    return { ...story, found, seen, context: answer.context, summary: { title: readTitle(answer.siblings.length, found, seen, missed), ...readWords(story, answer) } };
   }
   return { ...story, version: byName(answer.version), summary: writeWords(story, answer) };
 }
@@ -103,23 +107,20 @@ const distinct = (words) => [...new Set(words)];
 /** The nodes whose answers had come when the request was answered. */
 const quorum = ({ acks, micros }) => distinct(acks.filter((ack) => ack.micros <= micros).map(({ id }) => id));
 
-function readWords(story, { siblings, repaired }, found, latest) {
+function readWords(story, { siblings, repaired }) {
   const values = siblings.map(({ version, value }) => ({ name: version, value: JSON.stringify(value) }));
   const answered = quorum(story);
   const others = answered.filter((id) => !story.list.slice(0, story.config.n).includes(id));
   const standing = others.length === 1 ? "a stand-in" : "stand-ins";
   const who = !others.length ? "" : others.length === answered.length ? `, only ${standing}` : `, ${and(others)} as ${standing}`;
   const text = [answered.length && `${and(answered)} answered${who}.`, repaired.length && `Read repair sends ${and(repaired)} what was missing.`];
-  return { title: readTitle(siblings.length, found, latest), text: text.filter(Boolean).join(" "), values };
+  return { text: text.filter(Boolean).join(" "), values };
 }
 
-function readTitle(count, found, latest) {
+function readTitle(count, found, seen, missed) {
   if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
-  // A read returns no tombstones: it has missed one only if it returns what that has replaced.
-  const isOld = found.some((version) => !latest.includes(version));
-  const missed = latest.filter((version) => !found.includes(version) && (!version.deleted || isOld));
   if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
-  if (!count) return `The read found nothing${latest.length ? ": the key is deleted" : ""}`;
+  if (!count) return `The read found nothing${seen.length ? ": the key is deleted" : ""}`;
   return `The read found ${names(found)}${count > 1 ? ", which have not seen each other" : ""}`;
 }
 
