@@ -105,7 +105,7 @@ class AccessiblePageIT extends PageFixture {
             assertThat(page.locator("#panel input[type=search]")).hasValue("D is down");
             page.click("#panel >> text=Requests");
             assertThat(page.locator("#panel >> text=Requests")).isFocused();
-            assertThat(page.locator("#panel .log")).hasText("Nothing yet.");
+            assertThat(page.locator("#panel .log")).hasText("No line matches.");
         }
         assertThat(faults).isEmpty();
     }

@@ -46,8 +46,10 @@ class RoughUsePageIT extends PageFixture {
             choose(page, "D", "Send my requests here");
             page.click("#put");
             assertThat(page.locator("#said h2")).containsText("v1 is stored");
+            page.click(".disc >> text=D");
             new ApiClient(own.port()).delete("/api/nodes/D");
             assertThat(page.locator("#health")).hasText("All 4 nodes are up");
+            assertThat(page.locator("#menu")).isHidden();
 
             page.click("#again");
             assertThat(page.locator("#said h2")).hasText("Put cart_42");
@@ -92,11 +94,13 @@ class RoughUsePageIT extends PageFixture {
         List<String> keys = List.of("..", ".", "~..");
         try (BrowserContext context = window(1280, 800)) {
             Page page = open(context);
+            page.click("#tab-code");
             for (String key : keys) {
                 page.fill("#key", key);
                 page.click("#put");
                 assertThat(page.locator(".flag text")).hasText(key);
-                assertThat(page.locator("#panel .version.live")).hasText("v1");
+                assertThat(page.locator("#said h2")).containsText("v1 is stored");
+                assertThat(page.locator("#panel")).containsText("store.put(\"" + key + "\"");
             }
         }
         assertThat(new ApiClient(server.port()).get("/api/data").at("/keys").findValuesAsText("key"))

@@ -38,6 +38,7 @@ async function ask(method, path, body) {
 
 /** A URL cannot name the keys `.` and `..`, so they get a tilde in front. */
 const path = (key) => encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
+export const fromPath = (segment) => decodeURIComponent(segment).replace(/^~(~*\.\.?)$/, "$1");
 
 export class Cluster {
   constructor() {

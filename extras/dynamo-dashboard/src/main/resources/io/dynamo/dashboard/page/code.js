@@ -1,5 +1,6 @@
 // @ts-check
 // What the page has asked for, as Java and as curl. Both are made from the request that was really sent.
+import { fromPath } from "./cluster.js";
 import { h } from "./draw.js";
 
 const KEPT_MAX = 20;
@@ -16,7 +17,7 @@ const word = (text) => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceA
 /** The library's call, or "" for what only the dashboard does, such as faults of links and disks. @param {Call} call */
 function java({ method, path, body }, cluster) {
   const [route, query] = path.split("?");
-  const [subject, name, verb] = route.split("/").map(decodeURIComponent);
+  const [subject, name, verb] = route.split("/").map(fromPath);
   const given = { ...Object.fromEntries(new URLSearchParams(query)), ...body };
   if (subject === "data") {
     const store = given.node ? `cluster.node(${node(given.node)}).store("data", Codec.utf8(), Reconciler.siblings())` : "store";

@@ -15,7 +15,7 @@ import { createRumours } from "./rumour.js";
 import { wholeRing } from "./whole-ring.js";
 import { drawQuorum, learn } from "./quorum.js";
 import { drawLog } from "./log.js";
-import { openMenu } from "./menu.js";
+import { closeOutdatedMenu, openMenu } from "./menu.js";
 import { createPlayer } from "./player.js";
 import { closeMessage, openMessage } from "./message.js";
 import { earlier } from "./earlier.js";
@@ -287,6 +287,7 @@ function headline(title, text, values = []) {
 
 function render() {
   if (page.via && (!cluster.ids.includes(page.via) || cluster.isLeaving(page.via))) ui.via("");
+  closeOutdatedMenu(cluster);
   if (page.ownersSaid && page.ownersSaid !== cluster.primaries(page.key).join()) sayOwners();
   renderHealth();
   renderTunables();

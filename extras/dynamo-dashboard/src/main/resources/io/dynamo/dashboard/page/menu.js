@@ -5,6 +5,12 @@ import { h, token } from "./draw.js";
 /** What else can happen to a link. */
 const FAULTS = { "100 ms slower": { delayMillis: 100 }, "loses a fifth": { lossPercent: 20 }, "cut one way": { cut: true, oneWay: true }, works: {} };
 
+/** Closes a menu that was made for other members: its buttons would name a node that has left. */
+export function closeOutdatedMenu({ ids }) {
+  const menu = /** @type {any} */ (document.getElementById("menu"));
+  if (menu.matches(":popover-open") && menu.dataset.members !== ids.join()) menu.hidePopover();
+}
+
 /** @param {string} id @param {any} page */
 export function openMenu(id, page) {
   const { cluster, ring, via, kill, revive, cut, split, attempt, enter, done, members } = page;
@@ -24,6 +30,7 @@ export function openMenu(id, page) {
   const act = (run) => async () => { menu.hidePopover(); await attempt(run); done(); };
   const network = (change) => cluster.change("POST", "network", { from: id, ...change });
   const { fail, cut: canCut, write, join } = cluster.can;
+  menu.dataset.members = cluster.ids.join();
   menu.replaceChildren(...[
     h("h3", {}, token(id), cluster.isUp(id) ? " is up" : cluster.isPaused(id) ? " is paused" : " is down"),
     h("p", {}, `Owns ${partitions} of ${cluster.partitions} partitions.${cluster.isElsewhere(id) ? " It is in another process." : ""}${kept ? ` Keeps ${kept} ${kept === 1 ? "write" : "writes"} for others.` : ""}${slow ? ` Its disk needs ${slow} ms more for each write.` : ""}`),
