@@ -58,6 +58,20 @@ class ReplayPageIT extends PageFixture {
     }
 
     @Test
+    void replay_thatCutsAnotherShort_beginsWithItsResult() {
+        put("hasty", "1", "v1");
+        page.emulateMedia(new Page.EmulateMediaOptions().setReducedMotion(ReducedMotion.NO_PREFERENCE));
+        page.click("#slower");
+        page.click("#again");
+        page.click("#put");
+        assertThat(page.locator("#trace .subject")).hasText("Put v2");
+
+        moveTo(0.01);
+
+        assertThat(chips()).hasText(new String[] {"v1", "v1", "v1"});
+    }
+
+    @Test
     void replay_slowedAndPaused_followsThePlayersClock() {
         put("timed", "1", "v1");
         page.clock().install();
@@ -89,7 +103,7 @@ class ReplayPageIT extends PageFixture {
         assertThat(page.locator("#said h2")).containsText("An earlier get");
         assertThat(page.locator("#key")).hasValue("recalled");
         page.locator(".sent[aria-label*='holds this']").first().press("Enter");
-        assertThat(page.locator("#message .carried")).hasText("v1\"old\"");
+        assertThat(page.locator("#message .carried")).hasText(Pattern.compile("^v1\"old\"[A-E]:1$"));
         Accessibility.assertSuitsASmallDarkScreen(page);
     }
 

@@ -22,9 +22,10 @@ function java({ method, path, body }, cluster) {
   if (subject === "data") {
     const store = given.node ? `cluster.node(${node(given.node)}).store("data", Codec.utf8(), Reconciler.siblings())` : "store";
     const context = given.context ? `Context.fromToken(${string(given.context)})` : "Context.none()";
-    if (method === "GET") return `${store}.get(${string(name)}).siblings();`;
-    if (method === "PUT") return `${store}.put(${string(name)}, ${string(JSON.stringify(given.value))}, ${context});`;
-    return `${store}.delete(${string(name)}, ${given.context ? context : `${store}.get(${string(name)}).context()`});`;
+    const key = string(name.replace(/^~(?=~*\.\.?$)/, "")); // the tilde that lets a URL name the key ".."
+    if (method === "GET") return `${store}.get(${key}).siblings();`;
+    if (method === "PUT") return `${store}.put(${key}, ${string(JSON.stringify(given.value))}, ${context});`;
+    return `${store}.delete(${key}, ${given.context ? context : `${store}.get(${key}).context()`});`;
   }
   if (subject === "nodes") {
     if (!name) return "cluster.add();";

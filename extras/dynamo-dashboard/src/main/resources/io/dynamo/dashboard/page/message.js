@@ -2,6 +2,7 @@
 // One message, closely: what it was for, what it carried, and when.
 import { h, token } from "./draw.js";
 import { millis } from "./requests.js";
+import { drawClock } from "./versions.js";
 
 /** Who sent a message to whom. */
 export const route = ({ from, to }) => `${from === "you" ? "You" : from} to ${to}`;
@@ -42,7 +43,8 @@ export function openMessage(cluster, story, message, anchor) {
   card.replaceChildren(
     h("h3", { "aria-label": route(message) }, who(message.from), " → ", who(message.to)),
     h("p", { class: "purpose" }, purpose(story, message)),
-    ...versions.map(({ name, value, deleted }) => h("div", { class: "carried" }, h("span", { class: "chip" }, name), deleted ? "deleted" : h("code", {}, value))),
+    ...versions.map((version) => h("div", { class: "carried" }, h("span", { class: "chip" }, version.name),
+      h("div", {}, h("div", {}, version.deleted ? "a tombstone" : h("code", {}, version.value)), drawClock(version)))),
     h("p", {}, unknown > 0 && `The page does not know ${unknown} of its versions. `, timing(message)));
   card.togglePopover(true);
   const box = anchor.getBoundingClientRect();

@@ -211,7 +211,7 @@ export function createRing(root, cluster, act, player) {
   }
 
   function packet(story, message) {
-    const names = carried(cluster, story, message).map(({ name }) => name).join(" ");
+    const names = few(carried(cluster, story, message)).join(" ");
     const text = message.text ?? (message.hint ? `for ${message.hint}` : names);
     const width = text ? text.length * 7.2 + 14 : 12;
     const shape = text
@@ -222,9 +222,10 @@ export function createRing(root, cluster, act, player) {
 
   /** Plays what happened, slowly; `frame` hears how far it is, in microseconds. */
   function play(story, { millis = 2200, frame = (_) => {} } = {}) {
+    // Watched again, it shows what the nodes held then. If it cuts another replay short, it begins where that one would end.
+    story.before ??= view.outcome ?? { ...view.shown };
     player.stop();
-    // Watched again, it shows what the nodes held then.
-    story.before ??= { ...view.shown };
+    view.outcome = cluster.holdings(view.key);
     const isThere = (id) => id === "you" || cluster.ids.includes(id);
     const flights = story.messages.filter(({ from, to }) => isThere(from) && isThere(to)).map((message) => ({ message, element: packet(story, message) }));
     layers.packets.replaceChildren(...flights.map(({ element }) => element));
@@ -241,6 +242,7 @@ export function createRing(root, cluster, act, player) {
         layers.packets.replaceChildren();
         layers.quorum.replaceChildren();
         frame(Infinity);
+        view.outcome = null;
         sync();
         story.after ??= { ...view.shown };
       },

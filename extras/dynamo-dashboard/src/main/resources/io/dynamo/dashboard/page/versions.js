@@ -16,6 +16,10 @@ const badge = (entry) => (entry.node ? token(entry.node, "", actor(entry)) : h("
 const counters = ({ from = 1, counter }) => (from === counter ? `${counter}` : `${from}–${counter}`);
 const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
 
+/** A version's dot, and the writes that it had seen. */
+export const drawClock = ({ write, seen }) => h("span", { class: "clock" },
+  h("b", {}, `${actor(write)}:${write.counter}`), seen.length > 0 && ` saw ${seen.map((entry) => `${actor(entry)}:${counters(entry)}`).join(" ")}`);
+
 /** The values that a read has returned, as they were written. */
 export const drawValues = (values) => values.map(({ name, value }) => h("span", { class: "found" },
   name && h("span", { class: `chip ${values.length > 1 ? "sibling" : ""}` }, name), " ", h("code", {}, value.length > VALUE_MAX ? `${value.slice(0, VALUE_MAX)}…` : value), " "));
@@ -53,7 +57,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     const button = h("button", { type: "button", disabled: !mayFollow, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
       h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value),
-      h("span", { class: "clock" }, h("b", {}, `${actor(v.write)}:${v.write.counter}`), v.seen.length > 0 && ` saw ${v.seen.map((entry) => `${actor(entry)}:${counters(entry)}`).join(" ")}`));
+      drawClock(v));
     return [button, about];
   });
   const graph = h("div", { class: "graph", style: `width:${history.length * column}px;height:${height}px` }, s("svg", { width: history.length * column, height, "aria-hidden": "true" }, ...edges), dots);
