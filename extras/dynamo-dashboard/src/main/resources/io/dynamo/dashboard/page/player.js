@@ -92,8 +92,11 @@ export function createPlayer(root, again) {
   }
 
   // Nothing waits for a paused picture: a click that does more than look ends it.
-  addEventListener("click", ({ target }) => {
-    if (isPaused && target instanceof Element && target.closest(".top, .story, .stage, #panel") && !target.closest(".packet")) stop();
+  addEventListener("click", (event) => {
+    const target = /** @type {Element} */ (event.target);
+    if (!isPaused || !target.closest(".top, .story, .stage, #panel") || target.closest(".packet")) return;
+    if (target.closest("[aria-disabled=true]")) event.stopPropagation(); // or the end of the replay would enable it in time for this click
+    stop();
   }, { capture: true });
 
   render();
