@@ -232,7 +232,7 @@ export function createRing(root, cluster, act, player) {
     return player.play({
       millis,
       draw(part) {
-        const t = part * (story.endAt + 100);
+        const t = part * story.endAt;
         for (const flight of flights) fly(flight, t);
         drawHoldings(story, t);
         drawQuorum(story, t);
