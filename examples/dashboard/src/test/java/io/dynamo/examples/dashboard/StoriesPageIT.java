@@ -195,6 +195,23 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
+    void secondStory_lastWriteWins_losesWhatTheMergeKeeps() {
+        try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context);
+            play(page, "versions", 4);
+            assertThat(page.locator("#caption h2")).hasText("Last write wins would lose the frame");
+            assertThat(page.locator("#merged")).hasValue("[\"photo\",\"title\",\"filter\"]");
+            next(page);
+            assertThat(new ApiClient(server.port())
+                            .get("/api/data/essay")
+                            .at("/siblings/0/value")
+                            .toString())
+                    .contains("frame", "filter");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
     void reload_afterTheReaderHasActed_leavesTheClusterAlone() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

@@ -60,16 +60,23 @@ export function createGuide(ui, tours) {
     reveal(step.subject ?? "ring");
     await step.run();
     await ui.idle();
+    await ui.refresh();
     return { title: step.title(), text: step.text() };
+  }
+
+  function choose(tour) {
+    at = { tour, step: 0, title: "", text: "" };
+    ui.hidePreview();
   }
 
   /** Only the last step is played in slow motion. A newer goal takes over between two steps. */
   async function approach(wanted) {
     const { tour, step } = wanted;
     if (tour !== at.tour || step <= at.step || !at.step) {
-      at = { tour, step: 0, title: "", text: "" };
+      choose(tour);
       show(step === 1 ? tour.steps[0].button() : "Starting over");
       await prepare(tour);
+      if (tour.lacks?.()) return;
     }
     while (goal === wanted && at.step < step) {
       hurry(at.step < step - 1);
@@ -84,13 +91,15 @@ export function createGuide(ui, tours) {
     address.set({ story: tour.id, step }, { push });
     const isUnderWay = !!goal;
     goal = { tour, step };
+    hurry(isUnderWay);
+    ui.ring.stop(); // a replay may be paused
     if (isUnderWay) return;
     try {
       for (let wanted; wanted !== goal;) {
         wanted = goal;
         // To choose a story changes nothing in the cluster; its first step does.
         if (wanted.step || wanted.tour === at.tour) await ui.attempt(() => approach(wanted));
-        else at = { tour: wanted.tour, step: 0, title: "", text: "" };
+        else choose(wanted.tour);
       }
     } finally {
       goal = null;
@@ -100,11 +109,14 @@ export function createGuide(ui, tours) {
     }
   }
 
-  function follow() {
+  async function follow() {
     const tour = tours.find(({ id, lacks }) => id === address.get("story") && !lacks?.());
     const step = Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour?.steps.length ?? 0);
     const now = goal ?? at;
-    if (tour && (tour !== now.tour || (address.get("step") && step !== now.step))) go(tour, step, false);
+    if (!tour || (tour === now.tour && (!address.get("step") || step === now.step))) return;
+    const tab = address.get("tab");
+    await go(tour, step, false);
+    if (document.getElementById(`tab-${tab}`)) ui.tab(tab);
   }
 
   /** The next story that this cluster can play. */
@@ -129,7 +141,7 @@ export function createGuide(ui, tours) {
       h("li", { class: i < step ? "done" : "", "aria-current": i === step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));
     $("next").textContent = doing || tour.steps[step]?.button() || (following() ? `Next: ${following()?.name}` : "Start again");
     // Truly disabled, a button would lose the focus.
-    for (const [id, isOff] of [["next", goal || lack], ["back", goal || !step], ["reset", goal]]) $(id).setAttribute("aria-disabled", String(!!isOff));
+    for (const [id, isOff] of [["next", goal || lack], ["back", goal || !step]]) $(id).setAttribute("aria-disabled", String(!!isOff));
   }
 
   const press = (id, run) => { $(id).onclick = () => { if ($(id).getAttribute("aria-disabled") !== "true") run(); }; };
@@ -139,7 +151,11 @@ export function createGuide(ui, tours) {
   $("tour").append(...tours.map(({ id, name }) => h("option", { value: id }, name)));
   $("tour").onchange = () => go(tours[$("tour").selectedIndex], 0);
   // Once the reader has acted, a reload must not undo that by playing the story again.
-  for (const part of document.querySelectorAll(".stage, .tunables")) part.addEventListener("click", () => address.set({ step: "" }));
+  for (const on of ["click", "change"]) {
+    document.addEventListener(on, ({ target, isTrusted }) => {
+      if (isTrusted && /** @type {Element} */ (target).closest(".stage, .tunables, #panel button")) address.set({ step: "" });
+    }, { capture: true });
+  }
 
   return { render, start() { address.onChange(follow); follow(); } };
 }

@@ -69,7 +69,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
 
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
-  say(`${and(cluster.primaries(page.key))} ${cluster.keys.has(page.key) ? "" : "will "}keep ${page.key}`, `Its place on the ring decides that: the next ${["", "one", "two", "three", "four", "five"][cluster.config.n] ?? cluster.config.n} nodes clockwise.`);
+  say(`${and(cluster.primaries(page.key))} ${cluster.keys.has(page.key) ? "" : "will "}keep ${page.key}`, `Its place on the ring decides that: the next ${["", "one", "two", "three", "four", "five"][cluster.config.n] ?? cluster.config.n} nodes clockwise lead its preference list.`);
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
@@ -517,7 +517,10 @@ const ui = {
   async revive(id) { await ui.point(ring.power(id)); await revive(id); },
   async heal() { await ui.point("heal"); await heal(); },
   split,
-  async calm() { await until(() => !cluster.isDelivering, 1); members.hide(); ring.stop(); await ui.idle(); ring.sync(); },
+  async calm() { await until(() => !cluster.isDelivering, 1); ring.stop(); await ui.idle(); ring.sync(); },
+  /** Draws the state that a caption is about to describe. */
+  async refresh() { await compareAll(); render(); },
+  hidePreview: () => members.hide(),
   preview: () => members.preview(),
   async add() { await ui.point("add"); return members.add(); },
   async remove(id) { await ui.point(ring.disc(id)); return members.remove(id); },

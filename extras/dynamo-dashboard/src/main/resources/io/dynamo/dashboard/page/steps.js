@@ -2,7 +2,8 @@
 // What the steps of the stories have in common: requests whose answers are kept for the caption, and questions about the open key.
 import { and } from "./requests.js";
 
-export const item = (...items) => JSON.stringify(items.length > 1 ? { items } : { item: items[0] });
+export const item = (name) => JSON.stringify({ item: name });
+export const list = (...items) => JSON.stringify(items);
 export const names = (versions) => and(versions.map(({ name }) => name));
 /** The subject with its verb: "A keeps", "A and B keep". */
 export const who = (ids, one, many) => `${and(ids) || "No node"} ${ids.length > 1 ? many : one}`;
@@ -23,6 +24,13 @@ export function createSteps(ui) {
     return answer;
   }
 
+  /** Presses the button of a way to reconcile siblings. It shows its result, and writes nothing. */
+  async function choose(strategy) {
+    await ui.point(`strategy-${strategy}`);
+    document.getElementById(`strategy-${strategy}`)?.click();
+    document.getElementById("merged")?.scrollIntoView({ block: "nearest" });
+  }
+
   const heads = () => cluster.heads(ui.key);
   const held = (id) => cluster.holdings(ui.key)[id]?.own ?? [];
   const isCurrent = (id) => heads().every((head) => held(id).some(({ dot }) => dot === head.dot));
@@ -38,11 +46,12 @@ export function createSteps(ui) {
     /** Which fallback keeps a write for which owner, by its trace. */
     kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost).map(({ to, hint }) => ({ holder: to, target: hint }))[0],
     /** Writes a value that replaces the named versions, or else all. */
-    put(value, { after = heads().map(({ name }) => name), via = "" } = {}) {
+    put(value, { after = cluster.latest(ui.key).map(({ name }) => name), via = "" } = {}) {
       return send("put", via, () => { ui.type(value, after); return ui.put(value); });
     },
     get: (via) => send("get", via, ui.get),
-    merge: () => send("merge", "", ui.merge),
+    choose,
+    async merge() { await choose("merge"); await send("merge", "", () => ui.merge()); },
 
     /**
      * A step whose caption is told only if none of its requests was refused.

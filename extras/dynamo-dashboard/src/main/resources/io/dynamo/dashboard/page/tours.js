@@ -1,9 +1,10 @@
 // @ts-check
 // Stories that do what a person could do with the same buttons. What they say comes from what the nodes have answered.
+import { reconcile } from "./merge.js";
 import { and } from "./requests.js";
 import { rumourTour } from "./rumour.js";
 import { staleRead } from "./stale.js";
-import { createSteps, item, names, who } from "./steps.js";
+import { createSteps, item, list, names, who } from "./steps.js";
 import { whyRingTour } from "./why-ring.js";
 
 /** @typedef {import("./guide.js").Tour} Tour */
@@ -63,9 +64,12 @@ function failure(ui) {
 
 /** @returns {Tour} */
 function twoVersions(ui) {
-  const { at, heads, merge, put, step } = createSteps(ui);
+  const { at, choose, heads, merge, put, step } = createSteps(ui);
   /** The version that both people have read. */
   let after = [];
+  /** What last-write-wins would drop. */
+  let dropped = [];
+  const additions = (value = "") => ["frame", "filter"].filter((thing) => value.includes(thing)).map((thing) => `the ${thing}`);
   return {
     id: "versions",
     name: "Two versions",
@@ -75,17 +79,26 @@ function twoVersions(ui) {
     text: "This is Figure 3 of the paper.",
     lacks: needs(ui.cluster, 3),
     steps: [
-      step(() => "Write twice", async () => { await put(item("photo")); after = [nameOf(await put(item("photo", "title")))]; }, (_, write) =>
+      step(() => "Write twice", async () => { await put(list("photo")); after = [nameOf(await put(list("photo", "title")))]; }, (_, write) =>
         [follows(ui, write, "replaces"), "Its *vector clock* records what its writer had read. No clock on the wall was asked."], "panel"),
 
-      step(() => "First person writes", () => put(item("photo", "title", "frame"), { after, via: at(1) }), (write) =>
+      step(() => "First person writes", () => put(list("photo", "title", "frame"), { after, via: at(1) }), (write) =>
         [follows(ui, write, "continues from"), `It adds a frame, through ${write.coordinator}. The second person still looks at ${after}.`], "panel"),
 
-      step(() => "Second person writes", () => put(item("photo", "title", "filter"), { after, via: at(2) }), (write) =>
+      step(() => "Second person writes", () => put(list("photo", "title", "filter"), { after, via: at(2) }), (write) =>
         [`${follows(ui, write, "continues from")} as well`,
           heads().length > 1 ? `It adds a filter. ${names(heads())} have not seen each other, so the store keeps them as *siblings*.` : `Only ${names(heads())} is left.`], "panel"),
 
-      step(() => "Merge both", merge, (write) => [follows(ui, write, "replaces"), "The application merged the values."], "panel"),
+      step(() => "Try last write wins", async () => {
+        await choose("last");
+        const left = additions(reconcile(heads(), "last"));
+        dropped = additions(heads().map(({ value }) => value).join()).filter((thing) => !left.includes(thing));
+      }, () => (dropped.length
+        ? [`Last write wins would lose ${and(dropped)}`, "It keeps the sibling with the latest timestamp. The other writer was told “stored” as well."]
+        : ["Last write wins would lose neither addition", "The newest version has all that is left of them."]), "panel"),
+
+      step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"),
+        `The merge keeps ${and(additions(write.version?.value)) || "what they had"}. Only the application knows how: *semantic reconciliation*.`], "panel"),
     ],
   };
 }
@@ -108,7 +121,7 @@ function splitCart(ui) {
     text: "Two shoppers add to the same cart, one on each side.",
     lacks: needs(cluster, 4),
     steps: [
-      step(() => "Put the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(item("book")))]; }, () =>
+      step(() => "Put the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
         [`The cart is on ${and(holders())}`, "Next, the links between two halves of the cluster are cut."]),
 
       step(() => "Split the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
@@ -117,8 +130,8 @@ function splitCart(ui) {
           : [`${and(side)} cannot reach the others`, haveNoticed ? "Each half believes that the other one is down." : "Not all of them have noticed yet."])),
 
       step(() => "Add on both sides", async () => {
-        await put(item("book", "lamp"), { after, via: side[0] });
-        await put(item("book", "pen"), { after, via: other });
+        await put(list("book", "lamp"), { after, via: side[0] });
+        await put(list("book", "pen"), { after, via: other });
       }, (...writes) => {
         const fallbacks = [...new Set(writes.flatMap((write) => kept(write)?.holder ?? []))];
         return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "stands", "stand")} in for owners that are out of reach: a *sloppy quorum*.` : "Each found enough owners."];
@@ -157,19 +170,19 @@ function returningNode(ui) {
         [owner, fallback] = [at(2), at(3)];
         await cluster.hold(ui.key);
         await ui.fill();
-        await put(item("lamp"));
+        await put(list("lamp"));
         await ui.idle();
         await ui.kill(owner);
       }, () => [`${owner} ${cluster.isUp(owner) ? "still runs" : "is down"}`, `${holds()} of ${ui.key}, among the other orders of the same partition.`]),
 
-      step(() => "Put again", async () => { fallback = kept(await put(item("lamp", "bulb")))?.holder ?? fallback; }, (write) => (kept(write)
+      step(() => "Put again", async () => { fallback = kept(await put(list("lamp", "bulb")))?.holder ?? fallback; }, (write) => (kept(write)
         ? [`${fallback} keeps ${nameOf(write)} for ${kept(write).target}`, `If ${fallback} lives until it can hand the write over, all is well. It will not.`]
         : [`${nameOf(write)} is stored on ${and(holders())}`, `No node keeps it for ${owner}.`])),
 
       step(() => `Kill ${fallback} as well`, () => ui.kill(fallback), () => [`${fallback} ${cluster.isUp(fallback) ? "still runs" : "is down"}`,
         `${who(holders(), "has", "have")} the new version. ${cluster.waitingFor()[owner] ? "A" : "No"} running node keeps a write for ${owner}.`]),
 
-      step(() => `Revive ${owner}`, () => ui.revive(owner), () => {
+      step(() => `Revive ${owner}`, async () => { await ui.revive(owner); await ui.until(() => cluster.compared?.levels.length, 2); }, () => {
         if (!cluster.isUp(owner)) return [`${owner} is not back`, "The log says why."];
         return isCurrent(owner)
           ? [`${owner} is back, and up to date`, `${holds()}.`]
