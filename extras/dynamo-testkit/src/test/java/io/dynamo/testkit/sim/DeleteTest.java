@@ -25,7 +25,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replays the known ways in which deleted values came back in other databases (R18), in a cluster that purges
+ * Replays the known ways in which deleted values came back in other databases, in a cluster that purges
  * tombstones after seconds. Each is also a transcript. Members join and leave by restarting all nodes with another
  * configuration, on disks that have forgotten the old one: a node refuses to open data of another placement.
  */
