@@ -62,7 +62,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#health")).hasText("All 6 nodes are up");
             assertThat(page.locator(".band .taken")).hasCount(0);
             assertThat(page.locator("#panel")).containsText("Last news: F has joined");
-            assertThat(page.locator("#panel")).containsText("All know since round");
+            assertThat(page.locator("#panel")).containsText("All know after");
             screenshot(page, "story-5", "1");
             next(page);
             assertThat(page.locator("#caption h2")).hasText("F works like any other node");
@@ -90,7 +90,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#panel")).containsText("4 of 5 know.");
             assertThat(page.locator("#panel .told")).hasCount(3);
             api.post("/api/heal", "");
-            assertThat(page.locator("#panel")).containsText("All know since round");
+            assertThat(page.locator("#panel")).containsText("All know after");
             assertThat(page.locator("#panel .told")).hasCount(4);
             screenshot(page, "gossip", "told");
         }
@@ -241,7 +241,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#panel .beliefs")).containsText("elsewhere");
             application.kill("b");
             assertThat(page.locator("#health")).containsText("B is down");
-            assertThat(page.locator("#panel")).containsText("A knows since round 1.");
+            assertThat(page.locator("#panel")).containsText("A knows at once.");
             page.click("[aria-label='Fewer answers a read waits for']");
             assertThat(page.locator("#panel")).containsText("A knows from the start.");
             screenshot(page, "elsewhere", "gossip");

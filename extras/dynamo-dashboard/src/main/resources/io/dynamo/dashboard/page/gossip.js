@@ -27,7 +27,20 @@ export function drawGossip(root, { cluster, rumour }) {
     h("div", {}, h("h3", {}, "What each node (row) believes of the others"), matrix)));
 }
 
-/** @typedef {{title: string, at: number, of: string[], how: string, knows: {id: string, round: number, by?: string}[]}} News */
+/** @typedef {{title: string, at: number, of: string[], how: string, knows: {id: string, after: number, by?: string}[]}} News `after`: milliseconds since the first node knew */
+
+export const seconds = (millis) => `${(millis / 1000).toFixed(1)} s`;
+
+/**
+ * The moments at which the number of nodes that knew had doubled, and the last one, to a tenth of a second.
+ * Nodes do not gossip in step, so news can pass through several of them within one round.
+ * @param {News["knows"]} knows
+ */
+export function doublings(knows) {
+  const times = knows.map(({ after }) => after).sort((a, b) => a - b);
+  const moments = times.filter((_, i) => Number.isInteger(Math.log2(i + 1)) || i === times.length - 1).map((time) => Math.ceil(time / 100) * 100);
+  return [...new Set(moments)].map((after) => ({ after, count: times.filter((time) => time <= after).length }));
+}
 
 /** Who found out by itself that a member is silent, or answers again: what most nodes have begun to believe a moment ago. */
 function noticed({ ids, nodes }) {
@@ -41,19 +54,19 @@ function noticed({ ids, nodes }) {
   const { about, state } = most.sort((a, b) => a.since - b.since).at(-1) ?? { about: "", state: "" };
   // For some it may be no news.
   const knew = beliefs.filter((one) => one.about === about && one.state === state && !most.includes(one));
-  const knows = [...knew.map(({ id }) => ({ id, round: 0 })), ...most.map(({ id, since }) => ({ id, round: 1 + Math.floor((since - first) / ROUND) }))];
-  return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: "A round takes a second: each node hears from every other one, and notices by itself who is silent.", knows };
+  const knows = [...knew.map(({ id }) => ({ id, after: 0 })), ...most.map(({ id, since }) => ({ id, after: since - first }))];
+  return { title: `${about} is ${(STATES[state] ?? ["", state])[1]}`, at: newest, of: ids.filter((id) => id !== about), how: "Each second, each node hears from every other one, and notices by itself who is silent.", knows };
 }
 
-/** Who was told of the last change of the cluster, by whom, and in which second. @returns {News} */
+/** Who was told of the last change of the cluster, by whom, and when. @returns {News} */
 export function told({ ids, members }) {
   const first = Math.min(...members.told.map(({ at }) => at));
   const knows = members.told.filter(({ node }) => ids.includes(node))
-    .map(({ node, by, at }) => ({ id: node, by, round: Math.max(by ? 1 : 0, Math.ceil((at - first) / ROUND)) }));
-  const leader = knows.find(({ round }) => !round)?.id;
+    .map(({ node, by, at }) => ({ id: node, by, after: Math.max(by ? 1 : 0, at - first) }));
+  const leader = knows.find(({ after }) => !after)?.id;
   const direct = knows.filter(({ by }) => by === leader).length;
   const how = leader && knows.length > 1 ? `${leader} told ${direct === knows.length - 1 ? "each of them itself" : `${direct} of them, and they told the rest`}.` : "";
-  return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how: `${how} A round is a second.`, knows };
+  return { title: members.news || "The cluster has changed", at: Math.max(...members.told.map(({ at }) => at)), of: ids, how, knows };
 }
 
 /** The last news, in a picture and in words. */
@@ -65,22 +78,22 @@ function spread(cluster, button) {
   // A node in another process is known to know only if it told others.
   const seen = of.filter((id) => !cluster.isElsewhere(id) || knows.some((one) => one.id === id));
   const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All" : "All others"} know`;
-  const last = Math.max(...knows.map(({ round }) => round));
-  const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `since round ${last}` : "from the start"}.`;
+  const last = Math.max(...doublings(knows).map(({ after }) => after));
+  const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `after ${seconds(last)}` : "at once"}.`;
   return [h("h3", {}, `Last news: ${title}`), button, picture(cluster, knows, `${title}. ${count}`), h("p", { class: "muted" }, `${count} ${how}`)];
 }
 
-/** A row for each round in which the news went on, with lines from teller to told, and how many know. */
+/** A row for each doubling, with lines from teller to told, and how many know. */
 function picture(cluster, knows, label) {
   const { ids } = cluster;
   const isDense = ids.length > 8;
   const [gap, radius, step] = isDense ? [Math.min(22, 270 / ids.length), 5, 30] : [26, 11, 40];
-  const rounds = [...new Set(knows.map(({ round }) => round))].sort((a, b) => a - b);
-  const rowOf = (id) => rounds.indexOf(knows.find((one) => one.id === id)?.round);
+  const rows = doublings(knows);
+  const rowOf = (id) => rows.findIndex(({ after }) => knows.some((one) => one.id === id && one.after <= after));
   const x = (id) => 60 + ids.indexOf(id) * gap + radius;
   const y = (row) => 14 + row * step;
   const width = 60 + ids.length * gap + 20;
-  // News can pass through several nodes within one round: then the line is a bow.
+  // Within one row the line is a bow.
   const line = ({ id, by }) => (rowOf(by) === rowOf(id)
     ? `M${x(by)} ${y(rowOf(id))}Q${(x(by) + x(id)) / 2} ${y(rowOf(id)) + step} ${x(id)} ${y(rowOf(id))}`
     : `M${x(by)} ${y(rowOf(id) - 1)}L${x(id)} ${y(rowOf(id))}`);
@@ -89,8 +102,8 @@ function picture(cluster, knows, label) {
     return [s("circle", { cx: x(id), cy: y(row), r: radius, fill: colour(id) }, s("title", {}, id)),
       !isDense && s("text", { x: x(id), y: y(row) + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, id)];
   };
-  const row = (round, i) => [s("text", { x: 0, y: y(i) + 4.5, class: "round" }, round ? `round ${round}` : "start"), ids.map((id) => disc(id, i)),
-    s("text", { x: width, y: y(i) + 4.5, class: "knowing", "text-anchor": "end" }, String(knows.filter((one) => one.round <= round).length))];
-  return s("svg", { class: "spread", width, height: y(rounds.length - 1) + 24, role: "img", "aria-label": label },
-    knows.filter(({ by }) => ids.includes(by)).map((one) => s("path", { class: "told", d: line(one) })), rounds.map(row));
+  const row = ({ after, count }, i) => [s("text", { x: 0, y: y(i) + 4.5, class: "round" }, after ? seconds(after) : "start"), ids.map((id) => disc(id, i)),
+    s("text", { x: width, y: y(i) + 4.5, class: "knowing", "text-anchor": "end" }, String(count))];
+  return s("svg", { class: "spread", width, height: y(rows.length - 1) + 24, role: "img", "aria-label": label },
+    knows.filter(({ by }) => ids.includes(by)).map((one) => s("path", { class: "told", d: line(one) })), rows.map(row));
 }

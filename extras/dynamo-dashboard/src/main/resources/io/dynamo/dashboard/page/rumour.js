@@ -1,6 +1,6 @@
 // @ts-check
 // News that travels by gossip alone (§4.8.1): one node changes R, and tells no other.
-import { told } from "./gossip.js";
+import { doublings, seconds, told } from "./gossip.js";
 import { and } from "./requests.js";
 
 const PATIENCE = 15; // seconds
@@ -8,7 +8,6 @@ const PATIENCE = 15; // seconds
 /** The next value of R: a change that moves no data. */
 const nextR = ({ config }) => (config.r % config.n) + 1;
 const firstUp = (cluster) => cluster.ids.find((id) => cluster.isUp(id)) ?? "";
-const rounds = (count) => (count === 1 ? "1 round" : `${count} rounds`);
 
 /** @param {any} page */
 export function createRumours({ cluster, ring, attempt, say, until }) {
@@ -65,14 +64,12 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
 }
 
 function reach({ knows, of }) {
-  const last = Math.max(0, ...knows.map(({ round }) => round));
-  return `${knows.length < of.length ? `${knows.length} of` : "All"} ${of.length} nodes heard the news within ${rounds(last)}`;
+  return `${knows.length < of.length ? `${knows.length} of` : "All"} ${of.length} nodes heard the news within ${seconds(doublings(knows).at(-1)?.after ?? 0)}`;
 }
 
 function growth({ knows }) {
-  const steps = [...new Set(knows.map(({ round }) => round))].sort((a, b) => a - b);
-  const counts = steps.map((step) => knows.filter(({ round }) => round <= step).length);
-  return `The number of nodes that knew: ${counts.join(", then ")}.`;
+  const steps = doublings(knows).slice(1).map(({ after, count }, i) => `${count} ${i ? "" : "knew "}after ${seconds(after)}`);
+  return steps.length ? `${steps.join(", ")}.` : "No other node has heard it.";
 }
 
 /** @param {any} ui @returns {import("./guide.js").Tour} */
