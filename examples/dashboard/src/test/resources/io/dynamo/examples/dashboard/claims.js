@@ -1,0 +1,193 @@
+// Checks what the page says against the REST API, for RandomUserIT. It shares no code with the page.
+// A sentence that names a node, a version or a number is a claim, and a claim without a check here fails the test.
+(() => {
+  const { user } = window;
+  const PARTS = { nodes: "([A-Z](?:, [A-Z])*(?: and [A-Z])?)", node: "([A-Z])", versions: "(v\\d+(?:,? v\\d+)*(?: and v\\d+)?|nothing)", n: "([\\d,.]+)", key: "(.+)" };
+  const READERS = { nodes: (text) => text.match(/\b[A-Z]\b/g), versions: (text) => text.match(/v\d+/g) ?? [], n: (text) => Number(text.replaceAll(",", "")) };
+  const same = (a, b) => [...new Set(a)].sort().join() === [...new Set(b)].sort().join();
+  const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
+  /** Reads the state of the cluster, and of the key that the page shows. */
+  async function look() {
+    const key = new URLSearchParams(location.hash.slice(1)).get("key") ?? "cart_42";
+    const path = encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
+    const [cluster, place, history, workload, { events }] = await Promise.all(["cluster", `ring/key/${path}`, `versions/${path}`, "workload", "events?limit=400"]
+      .map((url) => user.send(`api/${url}`).then((response) => response.json())));
+    const { nodes, links, hints, config } = cluster;
+    const ids = (test) => nodes.filter(test).map(({ id }) => id);
+    const names = (dots = []) => (history.versions ?? []).filter(({ id }) => dots.includes(id)).map(({ name }) => name);
+    const holding = (id) => ({ versions: names(history.holdings?.[id]?.versions), hintFor: history.holdings?.[id]?.hintFor ?? [] });
+    const heads = names(history.heads);
+    const waiting = [...hints.map(({ target }) => target), ...nodes.flatMap((node) => Object.entries({ ...node.missedWrites, ...node.hints })).filter(([, n]) => n).map(([id]) => id)];
+    return { ...cluster, ...config, key, workload, events, ids, names, holding, heads, waiting, list: place.preferenceList,
+      versions: history.versions ?? [], all: ids(() => true), up: ids(({ up }) => up), owners: place.preferenceList.slice(0, config.n),
+      node: (id) => nodes.find((node) => node.id === id),
+      isCut: (a, b) => links.some(({ from, to, cut }) => cut && same([from, to], [a, b])),
+      haveNewest: (some) => some.every((id) => heads.some((name) => holding(id).versions.includes(name))) };
+  }
+
+  const answered = (test) => user.answers.some((answer) => { try { return test(answer); } catch { return false; } });
+  const written = (name, test) => answered((answer) => answer.version === name && test(answer));
+  const read = (test) => answered((answer) => (answer.siblings || answer.status === 404) && test((answer.siblings ?? []).map(({ version }) => version), answer));
+  const copies = ({ replicas }, isHint) => replicas.filter(({ ok, late, hintFor }) => (ok || late) && !!hintFor === isHint).map(({ node }) => node);
+  const traced = (test) => answered((trace) => trace.messages && test(trace));
+  const replied = (trace, ids) => ids.every((id) => trace.messages.some(({ from, what, lost }) => from === id && !lost && (what === "ack" || what === "answer")));
+  const took = (trace, millis) => Math.abs(trace.quorumAt / 1000 - millis) <= 0.5;
+  const moves = (count) => answered(({ moves }) => sum(moves.map(({ partitions }) => partitions)) === count);
+  const logged = (s, pattern, ids) => ids.every((id) => s.events.some(({ text }) => pattern.test(text) && new RegExp(`\\b${id}\\b`).test(text)));
+  const follows = (s, name, parents) => s.versions.some((version) => version.name === name && same(s.names(version.parents), parents));
+  const holdsHint = (s, holder, target) => s.hints.some((hint) => hint.holder === holder && hint.target === target);
+  const tellers = (s, id) => s.members.told.filter(({ by }) => by === id).map(({ node }) => node);
+
+  /** Each claim with its check, which gets the state and the parts in braces. */
+  const CLAIMS = {
+    // The top of the page.
+    "All {n} nodes are up": (s, n) => s.up.length === n && s.all.length === n && !s.links.length && !s.waiting.length,
+    "{nodes} (?:is|are) down": (s, ids) => ids.every((id) => s.node(id) && !s.node(id).up),
+    "{nodes} (?:is|are) paused": (s, ids) => same(ids, s.ids(({ paused }) => paused)),
+    "{n} links? (?:is|are) cut": (s, n) => n === sum(s.all.map((a) => s.all.filter((b) => a < b && s.isCut(a, b)).length)),
+    "Some links are bad": (s) => s.links.some(({ cut }) => !cut),
+    "{nodes} (?:has a slow disk|have slow disks)": (s, ids) => same(ids, s.ids(({ diskDelayMillis }) => diskDelayMillis)),
+    "At least {n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting),
+    "{n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting) && (s.workload.running || n >= new Set(s.hints.map(({ key }) => key)).size),
+    "{node} is (?:joining|leaving)(?:, and waits for {nodes})?(?:, [\\d,]+ cop(?:y|ies) to check)?": (s, id, awaited = []) =>
+      s.members.change.startsWith(id) && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
+    "A read always finds the last write": (s) => s.r + s.w > s.n && same(s.up, s.all) && !s.links.length && !s.waiting.length,
+    "A read can miss the last write|Expect .+ % old reads after a write": (s) => s.r + s.w <= s.n,
+    "A read can miss what waits for {node}": (s, id) => same([id], s.waiting),
+    "A read can miss {versions}": (s, [name]) => s.owners.filter((id) => !s.holding(id).versions.includes(name)).length >= s.r,
+    "No running node has {versions}": (s, [name]) => !s.up.some((id) => s.holding(id).versions.includes(name)),
+    "Works with {n} of {n} owners down": (s, spare, n) => n === s.n && spare === s.n - Math.max(s.r, s.w),
+    "Needs all {n} owners, or stand-ins": (s, n) => n === s.n && n === Math.max(s.r, s.w),
+    "{n} of the key’s {n} owners (?:is|are) down": (s, down, n) => n === s.n && down === s.owners.filter((id) => !s.up.includes(id)).length,
+    "Too few nodes run to .+": (s) => s.up.length < Math.max(s.r, s.w),
+    "{n} of {n} reads old, {n} ms each": (s, stale, reads) => stale <= s.workload.measured.stale && reads <= s.workload.measured.reads,
+    "{n} written(?:, {n} refused)?, (?:{n} found, 0 lost|checked after healing)": (s, n) => (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged),
+    "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
+    "Node {node}, (?:up|down)(?:, holds (?:{versions}|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
+
+    // Requests.
+    "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => key === s.key && ids.every((id) => s.owners.includes(id)),
+    "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
+    "(?:The tombstone )?{versions} has reached no owner": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
+    "{nodes} keeps? it for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
+      && targets.every((id) => answer.replicas.some(({ hintFor }) => hintFor?.includes(id)))),
+    "Answered after {n} ms, when {nodes} had it": (s, millis, ids) => traced((trace) => took(trace, millis) && replied(trace, ids) && ids.length >= trace.required),
+    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
+    "The read found {versions}(?:, which have not seen each other|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
+    "The read found {versions}, and missed {versions}": (s, names, missed) => read((found) => same(found, names) && !missed.some((name) => found.includes(name))),
+    "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && JSON.stringify(one.value) === value)),
+    "An earlier {key}, at [\\d:]+": (s, kind) => traced(({ operation }) => operation === kind),
+    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
+    "Read repair sends {nodes} what was missing": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
+
+    // Faults and repairs.
+    "{node} is back": (s, id) => s.up.includes(id),
+    "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && key === s.key,
+    "It was keeping {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
+    "{n} hints were handed over to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
+    "A write for it is at {nodes}, which cannot be reached": (s, ids) => ids.every((id) => s.hints.some(({ holder }) => holder === id)),
+    "The link between {node} and {node} is cut": (s, a, b) => s.isCut(a, b),
+    "The link between {node} and {node} works again": (s, a, b) => !s.isCut(a, b),
+    "{nodes} cannot reach the others": (s, ids) => ids.every((a) => s.all.every((b) => ids.includes(b) || s.isCut(a, b))),
+    "Everything works again": (s) => same(s.up, s.all) && !s.links.length,
+    "{nodes} handed (?:a write|\\d+ writes) over|(?:It was|They were) kept until {nodes} could be reached again": (s, from, to) => logged(s, /hand/, from ?? to),
+    "{nodes} found \\d+ keys? that differed, and repaired (?:it|them)": (s, ids) => logged(s, /differ|repair/, ids),
+    "{node} copied \\d+ keys? from {node}": (s, to, from) => logged(s, /cop/, [to, from]),
+
+    // Members and news.
+    "{node} has joined": (s, id) => s.all.includes(id),
+    "{node} has left": (s, id) => !s.all.includes(id),
+    "It (?:takes|has taken) {n} of 256 partitions(?:, some from each node)?": (s, n) => moves(n),
+    "{nodes} take over its {n} of 256 partitions": (s, ids, n) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
+    "{node} has changed R to {n}, and announced it to no one": (s, id, r) => s.r === r || s.members.news.includes(String(r)),
+    "(?:All|{n} of) {n} nodes heard the news within {n} s": (s, some, all) => all === s.all.length && s.members.told.length >= (some ?? all),
+    "{n} knew after {n} s(?:, \\d+ after [\\d.]+ s)*": (s, n, seconds) => s.members.told.filter(({ at }) => at - Math.min(...s.members.told.map((one) => one.at)) <= seconds * 1000).length === n,
+    "{node} itself told {n} of the {n} others": (s, id, n, others) => tellers(s, id).length === n && others === s.all.length - 1,
+    "{node} heard it from {node}": (s, id, by) => tellers(s, by).includes(id),
+    "{node} told {nodes}": (s, id, ids) => same(ids, tellers(s, id)),
+
+    // Stories.
+    "{node}, the coordinator, answered when {n} had the write": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
+    "{nodes} (?:still ha(?:s|ve) a copy|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
+    "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
+    "A write waits for W = {n}": (s, w) => w === s.w,
+    "{node} stands in for {node}": holdsHint,
+    "{node} keeps {versions} for {node}": (s, holder, [name], target) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
+    "Its note “for {node}” is the hint": (s, id) => s.waiting.includes(id),
+    "{nodes} stands? in for owners that are out of reach: .+": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
+    "{node} has missed nothing|{node} is back, and up to date": (s, id, other) => s.haveNewest([id ?? other]),
+    "{node} is back, with an old version": (s, id) => s.up.includes(id) && !s.haveNewest([id]),
+    "Hinted handoff: {node} handed the write over when it reached {node} again, .+": (s, holder, id) => s.haveNewest([id]) && !holdsHint(s, holder, id),
+    "{versions} (?:replaces|continues from) {versions}(?: as well)?": (s, [name], parents) => follows(s, name, parents),
+    "It adds a frame, through {node}": (s, id) => s.versions.at(-1).coordinator === id,
+    "The second person still looks at {versions}": (s, names) => follows(s, s.versions.at(-1).name, names),
+    "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.heads),
+    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => same(names, s.holding(id).versions)),
+    "It holds {versions}(?: of .+)?": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
+    "No (?:running )?node keeps (?:a write|it) for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
+    "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),
+    "{node} believes the same of them": (s, id) => Object.values(s.node(id).beliefs).every(({ state }) => state !== "up"),
+    "The write waited for {nodes}(?: only|, the read for {nodes})|It was luck: the write waited for {nodes} only": (s, ...lists) =>
+      lists.filter(Boolean).every((ids) => traced((trace) => trace.required === ids.length && replied(trace, ids))),
+    "Messages from (?:{nodes}|\\d+ nodes) to {node} take {n} s": (s, ids = [], id, seconds) =>
+      ids.every((one) => s.links.some(({ from, to, delayMillis }) => from === one && to === id && delayMillis === seconds * 1000)),
+    "From {node}, the way to (?:{nodes}|\\d+ nodes) is a little slow too": (s, id, ids = []) => ids.every((one) => s.links.some(({ from, to }) => from === id && to === one)),
+    "The writer uses {node}, the reader {node}": (s, a, b) => s.owners.includes(a) && s.owners.includes(b),
+    "The read asked {nodes}, and found {versions}": (s, ids, names) => traced((trace) => replied(trace, ids)) && read((found) => same(found, names)),
+    "The read found {versions}: {nodes} took part in both": (s, names, ids) => read((found) => same(found, names)) && s.haveNewest(ids),
+    "{node} was behind, and got it by read repair": (s, id) => read((_, { repaired }) => repaired.includes(id)) && s.haveNewest([id]),
+    "{n} of 256 partitions would move|The ring would move {n} of 256 partitions \\(\\d+ %\\)": (s, n, other) => moves(n ?? other),
+    "They come from {nodes}: .+": (s, ids) => answered(({ moves }) => same(ids, moves.map(({ from }) => from))),
+    "All of them go to {node}": (s, id) => answered(({ moves }) => moves.every(({ to }) => to === id)),
+    "Hash mod {n} would move {n} of 256 partitions \\(\\d+ %\\)": (s, count, n) => count === s.all.length + 1
+      && answered(({ owners }) => owners.filter((id, partition) => id !== s.all[partition % count]).length === n),
+    "{n} of them would only go from one old node to another": (s, n) =>
+      answered(({ owners }) => owners.filter((id, partition) => (s.all[partition % (s.all.length + 1)] ?? id) !== id).length === n),
+    "{node} stands at {n} places on the ring": (s, id, n) => s.node(id).partitions === n,
+    "That is why {node} can take a little from {n} nodes, .+": (s, id, n) => answered(({ node, moves }) => node === id && moves.length === n),
+    "{node} works like any other node": (s, id) => traced(({ entry }) => entry === id),
+    "Its partitions belong to {nodes}": (s, ids) => same(ids, s.all),
+  };
+
+  /** What has a name or a number in it, and says nothing about the cluster. */
+  const NO_CLAIM = /^(This is Figure|If [A-Z] lives until|With R . W|(Get|Put|Delete) |More keys join|It knows the way|It does not keep)/;
+
+  const checks = Object.entries(CLAIMS).map(([template, check]) => ({
+    check,
+    parts: [...template.matchAll(/\{(\w+)}/g)].map(([, part]) => READERS[part] ?? String),
+    pattern: new RegExp(`^(?:${template.replace(/\{(\w+)}/g, (_, part) => PARTS[part])})$`),
+  }));
+
+  /** Returns what is wrong with a sentence, which must hold in one of the states; nothing if it does. */
+  function judge(sentence, states) {
+    const fitting = checks.filter(({ pattern }) => pattern.test(sentence));
+    if (!fitting.length) return /(?<!^)\b[A-Z]\b|^[B-Z]\b|\d|undefined|NaN|\bnull\b|  | [,;]/.test(sentence) && !NO_CLAIM.test(sentence) ? [`no check: ${sentence}`] : [];
+    const holds = ({ pattern, parts, check }, s) => check(s, ...sentence.match(pattern).slice(1).map((text, i) => text && parts[i](text)));
+    user.checked++;
+    return fitting.some((one) => states.some((s) => { try { return holds(one, s); } catch { return false; } })) ? [] : [`not true: ${sentence}`];
+  }
+
+  const texts = (selector) => [...document.querySelectorAll(selector)].map((element) => element.textContent);
+  const sentences = (list) => list.flatMap((text) => text.split(/[.;?](?: |$)/)).filter(Boolean);
+  /** The server's own words, which the page passes on. */
+  const isQuoted = (sentence) => answered(({ detail }) => detail.includes(sentence)) || states.at(-1).events.some(({ text }) => text.includes(sentence));
+  let states = [];
+  let judged = new Set();
+  user.checked = 0;
+
+  /** Returns the claims that are not true. Those about the present must hold now, reports of what happened at some time since the last call. */
+  user.untrue = async () => {
+    const present = sentences([...texts("#health, #consequence:not(.preview) span, #counts"), `Setting ${texts(".tunable output").join(" ")}`,
+      ...(document.body.classList.contains("replaying") || texts("#said > h2")[0].startsWith("An earlier") ? [] : [...document.querySelectorAll(".disc")].map((disc) => disc.ariaLabel))]);
+    const said = document.querySelector("#said > p");
+    const values = [...said.querySelectorAll("code")].map((code) => `Value ${code.parentElement.textContent}`);
+    const reports = [...values, ...sentences([...texts("#said > h2, #caption > *"), said.lastChild?.nodeValue ?? ""])];
+    const now = await look();
+    states.push(now);
+    const wrong = [...present.flatMap((sentence) => judge(sentence, [now])),
+      ...reports.filter((sentence) => !judged.has(sentence) && !isQuoted(sentence)).flatMap((sentence) => judge(sentence, states))];
+    user.accept = () => { [states, judged] = [[now], new Set(reports)]; };
+    return wrong;
+  };
+})();
