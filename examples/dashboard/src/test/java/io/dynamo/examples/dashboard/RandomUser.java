@@ -1,6 +1,7 @@
 package io.dynamo.examples.dashboard;
 
 import com.microsoft.playwright.Page;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -36,7 +37,7 @@ final class RandomUser {
     /** Requests, menus and stories are chosen more often, as the rest of the page shows what they did. */
     private static List<?> weighted(List<?> kinds) {
         return kinds.stream()
-                .flatMap(kind -> java.util.Collections.nCopies(
+                .flatMap(kind -> Collections.nCopies(
                         List.of("put", "get", "next", "ring disc").contains(kind) ? 4 : 1, kind)
                         .stream())
                 .toList();

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,57 +21,56 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("deep")
 class RandomUserIT extends PageFixture {
-    private static final Duration ANSWER = Duration.ofSeconds(90);
-    private static final Duration REDRAW = Duration.ofSeconds(Integer.getInteger("redraw", 15));
+    private static final int ACTIONS = Integer.getInteger("actions", 500);
+    private static final long SEED = Long.getLong("seed", 1);
 
-    /** A story may wait for a change of members, and that for a node which only the user can revive. */
-    private static final String IS_IDLE = """
-            user.pending === 0 && (document.querySelector("#reset").ariaDisabled !== "true"
-                || document.querySelector("#health").textContent.includes("and waits for"))""";
+    /** How long the user waits for the page before doing the next thing all the same. */
+    private static final Duration PATIENCE = Duration.ofMillis(600);
+
+    private static final Duration REDRAW = Duration.ofSeconds(Integer.getInteger("redraw", 15));
+    private static final Duration FROZEN = Duration.ofSeconds(90);
 
     @Test
     @Timeout(900)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
-        long seed = Long.getLong("seed", 1);
         try (BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             for (String script : List.of("random-user.js", "claims.js")) {
                 context.addInitScript(Path.of(getClass().getResource(script).toURI()));
             }
             Page page = open(context);
-            RandomUser user = new RandomUser(page, seed);
+            RandomUser user = new RandomUser(page, SEED);
             List<String> problems = new ArrayList<>();
-            for (int i = 1; i <= Integer.getInteger("actions", 500); i++) {
+            for (int i = 1; i <= ACTIONS; i++) {
                 long t0 = System.nanoTime();
-                String action = "seed " + seed + ", action " + i + " (" + user.act() + ")";
-                assertThat(within(page, ANSWER, () -> (Boolean) page.evaluate(IS_IDLE)))
-                        .as("the page has finished with %s", action)
-                        .isTrue();
-                within(page, REDRAW, () -> untrue(page).stream().noneMatch(claim -> claim.startsWith("not true")));
-                last.forEach(claim -> problems.add(action + ": " + claim));
-                page.evaluate("user.accept()");
-                System.out.println(action + " " + (System.nanoTime() - t0) / 1000000 + " " + page.textContent("#health") + " " + last);
+                String action = "seed " + SEED + ", action " + i + " (" + user.act() + ")";
+                poll(page, "user.isIdle()", true, PATIENCE);
+                List<Object> wrong = new ArrayList<>((List<?>) poll(page, "user.untrue()", List.of(), REDRAW));
+                wrong.addAll((List<?>) page.evaluate("user.accept(), user.overdue(" + FROZEN.toMillis() + ")"));
+                wrong.forEach(problem -> problems.add(action + ": " + problem));
+                System.out.println(action + " " + (System.nanoTime() - t0) / 1000000 + " " + page.textContent("#health") + " " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
 
             assertThat(problems).isEmpty();
-            // The browser logs each refusal, but 400, 404, 409 and 503 are answers that the page explains.
+            // The browser logs each refusal, but these are answers that the page explains.
             assertThat(faults).allMatch(fault -> fault.matches(".*responded with a status of (400|404|409|503).*"));
+            page.keyboard().press("Escape");
+            page.uncheck("#writing");
+            new ApiClient(server.port()).post("/api/heal", "");
+            assertThat(poll(page, "user.isIdle()", true, FROZEN))
+                    .as("the story has finished its step")
+                    .isEqualTo(true);
         }
     }
 
-    private List<String> last = List.of();
-
-    private List<String> untrue(Page page) {
-        return last = ((List<?>) page.evaluate("user.untrue()")).stream().map(String::valueOf).toList();
-    }
-
-    /** Asks on this thread, to which Playwright is confined. */
-    private static boolean within(Page page, Duration patience, BooleanSupplier condition) {
-        for (long end = System.nanoTime() + patience.toNanos(); System.nanoTime() < end; page.waitForTimeout(30)) {
-            if (condition.getAsBoolean()) {
-                return true;
-            }
+    /** Returns the value of an expression as soon as it is the expected one, or when the time is up. */
+    private static Object poll(Page page, String expression, Object expected, Duration limit) {
+        long end = System.nanoTime() + limit.toNanos();
+        Object value = page.evaluate(expression);
+        while (!expected.equals(value) && System.nanoTime() < end) {
+            page.waitForTimeout(30);
+            value = page.evaluate(expression);
         }
-        return false;
+        return value;
     }
 }

@@ -50,10 +50,10 @@
     "{nodes} (?:has a slow disk|have slow disks)": (s, ids) => same(ids, s.ids(({ diskDelayMillis }) => diskDelayMillis)),
     "At least {n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting),
     "{n} writes? waits? for {nodes}": (s, n, ids) => same(ids, s.waiting) && (s.workload.running || n >= new Set(s.hints.map(({ key }) => key)).size),
-    "{node} is (?:joining|leaving)(?:, and waits for {nodes})?(?:, [\\d,]+ cop(?:y|ies) to check)?": (s, id, awaited = []) =>
-      s.members.change.startsWith(id) && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
+    "(?:{node} is (?:joining|leaving)|The ring is changing)(?:, and waits for {nodes})?(?:, [\\d,]+ cop(?:y|ies) to check)?": (s, id, awaited = []) =>
+      s.members.change.startsWith(id ?? "The ring") && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
     "A read always finds the last write": (s) => s.r + s.w > s.n && same(s.up, s.all) && !s.links.length && !s.waiting.length,
-    "A read can miss the last write|Expect .+ % old reads after a write": (s) => s.r + s.w <= s.n,
+    "A read can miss the last write|Expect .+ % of next reads to be old": (s) => s.r + s.w <= s.n,
     "A read can miss what waits for {node}": (s, id) => same([id], s.waiting),
     "A read can miss {versions}": (s, [name]) => s.owners.filter((id) => !s.holding(id).versions.includes(name)).length >= s.r,
     "No running node has {versions}": (s, [name]) => !s.up.some((id) => s.holding(id).versions.includes(name)),
@@ -67,7 +67,7 @@
     "Node {node}, (?:up|down)(?:, holds (?:{versions}|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
 
     // Requests.
-    "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => key === s.key && ids.every((id) => s.owners.includes(id)),
+    "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
     "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
     "(?:The tombstone )?{versions} has reached no owner": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
     "{nodes} keeps? it for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
@@ -83,7 +83,7 @@
 
     // Faults and repairs.
     "{node} is back": (s, id) => s.up.includes(id),
-    "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && key === s.key,
+    "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && s.key.startsWith(key),
     "It was keeping {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
     "{n} hints were handed over to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
     "A write for it is at {nodes}, which cannot be reached": (s, ids) => ids.every((id) => s.hints.some(({ holder }) => holder === id)),
@@ -112,9 +112,10 @@
     "{nodes} (?:still ha(?:s|ve) a copy|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
     "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
     "A write waits for W = {n}": (s, w) => w === s.w,
-    "{node} stands in for {node}": holdsHint,
-    "{node} keeps {versions} for {node}": (s, holder, [name], target) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
-    "Its note “for {node}” is the hint": (s, id) => s.waiting.includes(id),
+    "{node} stands in for {nodes}": (s, holder, ids) => ids.every((id) => holdsHint(s, holder, id)),
+    "{node} keeps {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
+    "Its note “for {nodes}” is the hint": (s, ids) => ids.every((id) => s.waiting.includes(id)),
+    "Needs at least {n} nodes": (s, n) => s.all.length < n,
     "{nodes} stands? in for owners that are out of reach: .+": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
     "{node} has missed nothing|{node} is back, and up to date": (s, id, other) => s.haveNewest([id ?? other]),
     "{node} is back, with an old version": (s, id) => s.up.includes(id) && !s.haveNewest([id]),
@@ -151,7 +152,7 @@
   };
 
   /** What has a name or a number in it, and says nothing about the cluster. */
-  const NO_CLAIM = /^(This is Figure|If [A-Z] lives until|With R . W|(Get|Put|Delete) |More keys join|It knows the way|It does not keep)/;
+  const NO_CLAIM = /^(This is Figure|The news here|If [A-Z] lives until|With R . W|(Get|Put|Delete) |More keys join|It knows the way|It does not keep)/;
 
   const checks = Object.entries(CLAIMS).map(([template, check]) => ({
     check,
@@ -181,7 +182,7 @@
     const present = sentences([...texts("#health, #consequence:not(.preview) span, #counts"), `Setting ${texts(".tunable output").join(" ")}`,
       ...(document.body.classList.contains("replaying") || texts("#said > h2")[0].startsWith("An earlier") ? [] : [...document.querySelectorAll(".disc")].map((disc) => disc.ariaLabel))]);
     const said = document.querySelector("#said > p");
-    const values = [...said.querySelectorAll("code")].map((code) => `Value ${code.parentElement.textContent}`);
+    const values = [...said.querySelectorAll("code")].map((code) => `Value ${code.parentElement.textContent.trim()}`);
     const reports = [...values, ...sentences([...texts("#said > h2, #caption > *"), said.lastChild?.nodeValue ?? ""])];
     const now = await look();
     states.push(now);

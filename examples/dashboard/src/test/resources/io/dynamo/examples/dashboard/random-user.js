@@ -2,19 +2,23 @@
 (() => {
   const CONTROLS = "button, select, input, summary, a[href^='#'], [role=button], circle.dot, .link .hit";
   const send = window.fetch.bind(window);
-  const user = (window.user = { send, answers: [], pending: 0 });
+  const user = (window.user = { send, answers: [], pending: new Set() });
 
   window.fetch = async (url, request) => {
-    user.pending++;
+    const call = { url, since: performance.now() };
+    user.pending.add(call);
     try {
       const response = await send(url, request);
       const body = await response.clone().json().catch(() => ({}));
       user.answers.push(body);
       return response;
     } finally {
-      user.pending--;
+      user.pending.delete(call);
     }
   };
+
+  user.isIdle = () => !user.pending.size && document.querySelector("#reset").ariaDisabled !== "true";
+  user.overdue = (millis) => [...user.pending].filter(({ since }) => performance.now() - since > millis).map(({ url }) => `no answer: ${url}`);
 
   /** Controls of one kind do the same to different things, so that fifty keys on the ring count as much as one button. */
   const kind = (control) => control.id.replace(/-\d+$/, "") || `${control.parentElement.closest("[id]")?.id} ${control.classList[0] ?? words(control) ?? control.tagName}`;

@@ -281,7 +281,11 @@ export class Cluster {
     if (!dots.length) return undefined;
     const one = dots.length === 1 && this.versionsOf(key, dots)[0]?.context;
     const unlessAbsent = (e) => (e.problem?.status === 404 ? e.problem : Promise.reject(e));
-    return one || (await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent)).context;
+    if (one) return one;
+    const known = (this.versions.get(key) ?? []).map(({ name }) => name);
+    const { context, siblings = [] } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
+    if (siblings.every(({ version }) => known.includes(version))) return context;
+    throw new Refused({ title: "The key has changed meanwhile", detail: "Nothing was written: it would have replaced a version that you had not seen." });
   }
 
   async put(key, value, dots, via) {

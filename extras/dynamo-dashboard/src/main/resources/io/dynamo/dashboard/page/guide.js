@@ -79,6 +79,8 @@ export function createGuide(ui, tours) {
       if (tour.lacks?.()) return;
     }
     while (goal === wanted && at.step < step) {
+      // Nodes may have left since the story began.
+      if (tour.lacks?.() && !cluster.members.change) { at = { tour, step: 0, title: "", text: "" }; return; }
       hurry(at.step < step - 1);
       show(tour.steps[at.step].button());
       at = { tour, step: at.step + 1, ...(await play(tour.steps[at.step])) };

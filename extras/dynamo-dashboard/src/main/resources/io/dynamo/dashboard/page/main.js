@@ -161,7 +161,15 @@ const compare = () => attempt(async () => {
 /** What is in a picture that plays, or is about to, must not be seen before. */
 const refresh = () => (page.isPlaying || cluster.busy || cluster.isDelivering ? ring.draw() : ring.sync());
 
-const configure = (change) => attempt(async () => { await cluster.configure(change); ring.sync(); render(); await measure(); });
+const configure = (change) => attempt(async () => {
+  let isSlow = false;
+  const timer = setTimeout(() => { isSlow = true; say("The new setting is not in force yet", "The nodes must agree on it, and finish any change before it."); }, 1000);
+  await cluster.configure(change).finally(() => clearTimeout(timer));
+  if (isSlow && Object.entries(change).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in force", "");
+  ring.sync();
+  render();
+  await measure();
+});
 const cut = (a, b) => cluster.can.cut && attempt(async () => {
   await cluster.cut(a, b);
   say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`, "All other links are as they were.");
