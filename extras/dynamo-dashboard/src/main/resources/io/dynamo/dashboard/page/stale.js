@@ -64,10 +64,10 @@ export function staleRead(ui) {
         const fallbacks = cluster.listOf(ui.key).slice(3);
         if (fallbacks.length) await ui.slow(writer, fallbacks, FALLBACK_DELAY);
       }, () => {
-        const slow = cluster.faults.filter(({ to, delayMillis }) => to === reader && delayMillis);
+        const slow = cluster.faults.filter(({ to, delayMillis }) => to === reader && delayMillis === DELAY * 1000);
         const far = cluster.faults.filter(({ to, from }) => to === writer && from !== reader).map(({ from }) => from);
         return slow.length
-          ? [`Messages from ${some(slow.map(({ from }) => from))} to ${reader} take ${slow[0].delayMillis / 1000} s`,
+          ? [`Messages from ${some(slow.map(({ from }) => from))} to ${reader} take ${DELAY} s`,
             `The writer uses ${writer}, the reader ${reader}.${far.length ? ` From ${writer}, the way to ${some(far)} is a little slow too.` : ""}`]
           : [`No link to ${reader} is slow`, "Reset starts the story again."];
       }),
