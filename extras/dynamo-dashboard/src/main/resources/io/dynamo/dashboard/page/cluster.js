@@ -86,11 +86,14 @@ export class Cluster {
   }
 
   async load() {
-    const [state, keys, log, workload] = await Promise.all([ask("GET", "cluster"), this.allKeys(), ask("GET", `events?limit=${LINES_MAX}`), ask("GET", "workload")]);
+    // Keys are listed by all nodes, and the page must not wait for one behind a slow link.
+    this.isListing = true;
+    const listed = this.allKeys().then((keys) => { this.takeKeys(keys); this.isListing = false; this.emit({ type: "change" }); });
+    const [state, log, workload] = await Promise.all([ask("GET", "cluster"), ask("GET", `events?limit=${LINES_MAX}`), ask("GET", "workload")]);
     this.take(state);
     this.last = state.event;
     await this.settle();
-    this.takeKeys(keys);
+    await Promise.race([listed, new Promise((done) => setTimeout(done, RETRY))]);
     this.events = log.events;
     this.workload = workload;
   }
@@ -190,7 +193,7 @@ export class Cluster {
   /** Learns where a key lives and what the nodes hold of it. */
   async open(key) {
     if (!this.places.has(key)) await this.locate(key);
-    if (!this.details.has(key) && this.keys.has(key)) await this.refresh(key);
+    if (!this.details.has(key) && (this.isListing || this.keys.has(key))) await this.refresh(key);
     this.tidy();
   }
 
