@@ -39,6 +39,17 @@ class RoughUsePageIT extends PageFixture {
     }
 
     @Test
+    void nodeBehindVerySlowLinks_doesNotKeepThePageFromOpening() {
+        try (DashboardServer own = ownCluster();
+                BrowserContext context = window(1280, 800)) {
+            new ApiClient(own.port())
+                    .post("/api/network", "{\"from\": \"C\", \"to\": [\"A\", \"D\", \"E\"], \"delayMillis\": 10000}");
+            assertThat(open(context, own).locator("#health")).containsText("Some links are bad");
+            faults.removeIf(fault -> fault.contains("status of 404"));
+        }
+    }
+
+    @Test
     void removedNode_thatTookTheRequests_freezesNeitherReplaysNorRequests() {
         try (DashboardServer own = ownCluster();
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {

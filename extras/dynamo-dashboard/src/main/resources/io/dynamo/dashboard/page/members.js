@@ -48,6 +48,7 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
     say(...begun(plan));
     await until(() => !cluster.members.change, Infinity);
     hide();
+    ring.sync();
     say(...ended(plan));
     return plan;
   });

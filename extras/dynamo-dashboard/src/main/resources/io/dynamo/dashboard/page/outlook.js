@@ -13,7 +13,9 @@ export function waitingWords(cluster) {
   // Several nodes may keep one write, each for several owners. Only the listed hints have keys to tell writes apart.
   const hints = cluster.hints();
   const counts = [...cluster.nodes.values()].flatMap((node) => [...Object.values(node.hints), ...Object.values(node.missedWrites)]);
-  const count = Math.max(new Set(hints.map(({ key }) => key)).size, ...counts);
+  // Of the writes of one key, only the newest wait: one, or its siblings.
+  const hinted = (key) => new Set(Object.values(cluster.holdings(key)).flatMap(({ hint }) => hint?.versions ?? [])).size || 1;
+  const count = Math.max([...new Set(hints.map(({ key }) => key))].reduce((sum, key) => sum + hinted(key), 0), ...counts);
   const isExact = hints.length < HINTS_LISTED && (count >= copies || hints.length >= copies);
   return `${isExact ? "" : "At least "}${count.toLocaleString("en")} ${count === 1 ? "write waits" : "writes wait"} for ${and(Object.keys(waiting).sort())}`;
 }

@@ -56,7 +56,7 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
     const mayFollow = canFollow(v, heads);
     const button = h("button", { type: "button", disabled: !mayFollow, class: `version ${live ? "live" : ""} ${live && heads.length > 1 ? "sibling" : ""}`, "aria-pressed": String(chosen.includes(v.dot)), onclick: () => choose([v.dot]), style: `left:${x(v)}px;top:${y(v)}px`, title: v.value, "data-dot": v.dot }, v.name);
     const about = h("div", { class: `about ${live ? "live" : ""}`, style: `left:${x(v)}px;top:${y(v) + 17}px;width:${column - 8}px` },
-      h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value),
+      h("span", { class: "value" }, v.deleted ? h("i", {}, "deleted") : v.value.split(/(?<=,)/).map((part) => [part, h("wbr", {})])),
       drawClock(v));
     return [button, about];
   });
