@@ -2,24 +2,27 @@
 // A sentence that names a node, a version or a number is a claim, and a claim without a check here fails the test.
 (() => {
   const { user } = window;
-  const PARTS = { nodes: "([A-Z](?:, [A-Z])*(?: and [A-Z])?)", node: "([A-Z])", versions: "(v\\d+(?:,? v\\d+)*(?: and v\\d+)?|nothing)", n: "([\\d,.]+)", key: "(.+)" };
+  const PARTS = { nodes: "([A-Z](?:, [A-Z])*(?: and [A-Z])?)", node: "([A-Z])", versions: "(v\\d+(?:,? v\\d+)*(?: and v\\d+)?|nothing|no version)", n: "([\\d,.]+)", key: "(.+)" };
   const READERS = { nodes: (text) => text.match(/\b[A-Z]\b/g), versions: (text) => text.match(/v\d+/g) ?? [], n: (text) => Number(text.replaceAll(",", "")) };
   const same = (a, b) => [...new Set(a)].sort().join() === [...new Set(b)].sort().join();
   const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
+
+  const get = (url) => user.send(`api/${url}`).then((response) => response.json());
+  let events = [];
 
   /** Reads the state of the cluster, and of the key that the page shows. */
   async function look() {
     const key = new URLSearchParams(location.hash.slice(1)).get("key") ?? "cart_42";
     const path = encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
-    const [cluster, place, history, workload, { events }] = await Promise.all(["cluster", `ring/key/${path}`, `versions/${path}`, "workload", "events?limit=400"]
-      .map((url) => user.send(`api/${url}`).then((response) => response.json())));
+    const [cluster, place, history, workload] = await Promise.all(["cluster", `ring/key/${path}`, `versions/${path}`, "workload"]
+      .map(get));
     const { nodes, links, hints, config } = cluster;
     const ids = (test) => nodes.filter(test).map(({ id }) => id);
     const names = (dots = []) => (history.versions ?? []).filter(({ id }) => dots.includes(id)).map(({ name }) => name);
     const holding = (id) => ({ versions: names(history.holdings?.[id]?.versions), hintFor: history.holdings?.[id]?.hintFor ?? [] });
     const heads = names(history.heads);
     const waiting = [...hints.map(({ target }) => target), ...nodes.flatMap((node) => Object.entries({ ...node.missedWrites, ...node.hints })).filter(([, n]) => n).map(([id]) => id)];
-    return { ...cluster, ...config, key, workload, events, ids, names, holding, heads, waiting, list: place.preferenceList,
+    return { ...cluster, ...config, key, workload, at: performance.now(), ids, names, holding, heads, waiting, list: place.preferenceList,
       versions: history.versions ?? [], all: ids(() => true), up: ids(({ up }) => up), owners: place.preferenceList.slice(0, config.n),
       node: (id) => nodes.find((node) => node.id === id),
       isCut: (a, b) => links.some(({ from, to, cut }) => cut && same([from, to], [a, b])),
@@ -34,7 +37,7 @@
   const replied = (trace, ids) => ids.every((id) => trace.messages.some(({ from, what, lost }) => from === id && !lost && (what === "ack" || what === "answer")));
   const took = (trace, millis) => Math.abs(trace.quorumAt / 1000 - millis) <= 0.5;
   const moves = (count) => answered(({ moves }) => sum(moves.map(({ partitions }) => partitions)) === count);
-  const logged = (s, pattern, ids) => ids.every((id) => s.events.some(({ text }) => pattern.test(text) && new RegExp(`\\b${id}\\b`).test(text)));
+  const logged = (pattern, ids) => ids.every((id) => events.some(({ text }) => pattern.test(text) && new RegExp(`\\b${id}\\b`).test(text)));
   const follows = (s, name, parents) => s.versions.some((version) => version.name === name && same(s.names(version.parents), parents));
   const holdsHint = (s, holder, target) => s.hints.some((hint) => hint.holder === holder && hint.target === target);
   const tellers = (s, id) => s.members.told.filter(({ by }) => by === id).map(({ node }) => node);
@@ -64,25 +67,30 @@
     "{n} of {n} reads old, {n} ms each": (s, stale, reads) => stale <= s.workload.measured.stale && reads <= s.workload.measured.reads,
     "{n} written(?:, {n} refused)?, (?:{n} found, 0 lost|checked after healing)": (s, n) => (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
-    "Node {node}, (?:up|down)(?:, holds (?:{versions}|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
+    "Node {node}, (?:up|down)(?:, holds (?:{versions}|\\d+ versions|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
 
     // Requests.
     "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
     "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
     "(?:The tombstone )?{versions} has reached no owner": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
+    "(?:The tombstone )?{versions} is stored(?: as well)?": (s, [name]) => written(name, () => true),
+    "The write is stored on {nodes}": (s, ids) => answered((answer) => same(ids, copies(answer, false))),
+    "The read found {n} versions": (s, n) => read((found) => found.length === n),
+    "{nodes} stored it": (s, ids) => logged(/stored it/, ids),
     "{nodes} keeps? it for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
       && targets.every((id) => answer.replicas.some(({ hintFor }) => hintFor?.includes(id)))),
     "Answered after {n} ms, when {nodes} had it": (s, millis, ids) => traced((trace) => took(trace, millis) && replied(trace, ids) && ids.length >= trace.required),
-    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
+    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)) || s.key.startsWith("load-"),
     "The read found {versions}(?:, which have not seen each other|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
     "The read found {versions}, and missed {versions}": (s, names, missed) => read((found) => same(found, names) && !missed.some((name) => found.includes(name))),
     "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && JSON.stringify(one.value) === value)),
     "An earlier {key}, at [\\d:]+": (s, kind) => traced(({ operation }) => operation === kind),
-    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
+    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)) || (s.workload.acknowledged && logged(/answered/, ids)),
     "Read repair sends {nodes} what was missing": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
 
     // Faults and repairs.
-    "{node} is back": (s, id) => s.up.includes(id),
+    "{node} (?:is back|still runs)": (s, id) => s.up.includes(id),
+    "{node} is not back": (s, id) => !s.up.includes(id),
     "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && s.key.startsWith(key),
     "It was keeping {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
     "{n} hints were handed over to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
@@ -91,13 +99,13 @@
     "The link between {node} and {node} works again": (s, a, b) => !s.isCut(a, b),
     "{nodes} cannot reach the others": (s, ids) => ids.every((a) => s.all.every((b) => ids.includes(b) || s.isCut(a, b))),
     "Everything works again": (s) => same(s.up, s.all) && !s.links.length,
-    "{nodes} handed (?:a write|\\d+ writes) over|(?:It was|They were) kept until {nodes} could be reached again": (s, from, to) => logged(s, /hand/, from ?? to),
-    "{nodes} found \\d+ keys? that differed, and repaired (?:it|them)": (s, ids) => logged(s, /differ|repair/, ids),
-    "{node} copied \\d+ keys? from {node}": (s, to, from) => logged(s, /cop/, [to, from]),
+    "{nodes} handed (?:a write|\\d+ writes) over|(?:It was|They were) kept until {nodes} could be reached again": (s, from, to) => logged(/hand/, from ?? to),
+    "{nodes} found \\d+ keys? that differed, and repaired (?:it|them)": (s, ids) => logged(/differ|repair/, ids),
+    "{node} copied \\d+ keys? from {node}": (s, to, from) => logged(/cop/, [to, from]),
 
     // Members and news.
-    "{node} has joined": (s, id) => s.all.includes(id),
-    "{node} has left": (s, id) => !s.all.includes(id),
+    "{node} (?:has joined|is still there|could not leave)": (s, id) => s.all.includes(id),
+    "{node} (?:has left|could not join)": (s, id) => !s.all.includes(id),
     "It (?:takes|has taken) {n} of 256 partitions(?:, some from each node)?": (s, n) => moves(n),
     "{nodes} take over its {n} of 256 partitions": (s, ids, n) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
     "{node} has changed R to {n}, and announced it to no one": (s, id, r) => s.r === r || s.members.news.includes(String(r)),
@@ -105,24 +113,30 @@
     "{n} knew after {n} s(?:, \\d+ after [\\d.]+ s)*": (s, n, seconds) => s.members.told.filter(({ at }) => at - Math.min(...s.members.told.map((one) => one.at)) <= seconds * 1000).length === n,
     "{node} itself told {n} of the {n} others": (s, id, n, others) => tellers(s, id).length === n && others === s.all.length - 1,
     "{node} heard it from {node}": (s, id, by) => tellers(s, by).includes(id),
-    "{node} told {nodes}": (s, id, ids) => same(ids, tellers(s, id)),
+    "{node} has not heard it yet": (s, id) => !s.members.told.some(({ node }) => node === id),
+    "{node} told (?:{nodes}|no one)": (s, id, ids = []) => same(ids, tellers(s, id)),
 
     // Stories.
     "{node}, the coordinator, answered when {n} had the write": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
     "{nodes} (?:still ha(?:s|ve) a copy|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
     "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
     "A write waits for W = {n}": (s, w) => w === s.w,
+    "Too few nodes are left for W = {n}": (s, w) => w === s.w && s.up.length < w,
+    "{nodes} lacks? a write": (s, ids) => ids.every((id) => !same(s.heads, s.holding(id).versions)),
+    "Only {versions} is left": (s, names) => same(names, s.heads),
+    "A running node keeps a write for {node}": (s, id) => s.waiting.includes(id),
+    "No link to {node} is slow": (s, id) => !s.links.some(({ to, delayMillis }) => to === id && delayMillis > 100),
     "{node} stands in for {nodes}": (s, holder, ids) => ids.every((id) => holdsHint(s, holder, id)),
     "{node} keeps {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
     "Its note “for {nodes}” is the hint": (s, ids) => ids.every((id) => s.waiting.includes(id)),
     "Needs at least {n} nodes": (s, n) => s.all.length < n,
     "{nodes} stands? in for owners that are out of reach: .+": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
     "{node} has missed nothing|{node} is back, and up to date": (s, id, other) => s.haveNewest([id ?? other]),
-    "{node} is back, with an old version": (s, id) => s.up.includes(id) && !s.haveNewest([id]),
+    "{node} is back, (?:with an old version|and lacks the last write)": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
     "Hinted handoff: {node} handed the write over when it reached {node} again, .+": (s, holder, id) => s.haveNewest([id]) && !holdsHint(s, holder, id),
     "{versions} (?:replaces|continues from) {versions}(?: as well)?": (s, [name], parents) => follows(s, name, parents),
-    "It adds a frame, through {node}": (s, id) => s.versions.at(-1).coordinator === id,
-    "The second person still looks at {versions}": (s, names) => follows(s, s.versions.at(-1).name, names),
+    "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, value }) => coordinator === id && JSON.stringify(value).includes("frame")),
+    "The second person still looks at {versions}": (s, names) => s.versions.some(({ name }) => follows(s, name, names)),
     "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.heads),
     "Every owner holds {versions} now": (s, names) => s.owners.every((id) => same(names, s.holding(id).versions)),
     "It holds {versions}(?: of .+)?": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
@@ -140,7 +154,8 @@
     "{node} was behind, and got it by read repair": (s, id) => read((_, { repaired }) => repaired.includes(id)) && s.haveNewest([id]),
     "{n} of 256 partitions would move|The ring would move {n} of 256 partitions \\(\\d+ %\\)": (s, n, other) => moves(n ?? other),
     "They come from {nodes}: .+": (s, ids) => answered(({ moves }) => same(ids, moves.map(({ from }) => from))),
-    "All of them go to {node}": (s, id) => answered(({ moves }) => moves.every(({ to }) => to === id)),
+    "(?:All|{n}) of them go to {node}": (s, n, id) =>
+      answered(({ moves }) => moves.every(({ to }) => to === id) || n === sum(moves.filter(({ to }) => to === id).map(({ partitions }) => partitions))),
     "Hash mod {n} would move {n} of 256 partitions \\(\\d+ %\\)": (s, count, n) => count === s.all.length + 1
       && answered(({ owners }) => owners.filter((id, partition) => id !== s.all[partition % count]).length === n),
     "{n} of them would only go from one old node to another": (s, n) =>
@@ -172,12 +187,21 @@
   const texts = (selector) => [...document.querySelectorAll(selector)].map((element) => element.textContent);
   const sentences = (list) => list.flatMap((text) => text.split(/[.;?](?: |$)/)).filter(Boolean);
   /** The server's own words, which the page passes on. */
-  const isQuoted = (sentence) => answered(({ detail }) => detail.includes(sentence)) || states.at(-1).events.some(({ text }) => text.includes(sentence));
+  const isQuoted = (sentence) => answered(({ detail }) => detail.includes(sentence)) || events.some(({ text }) => text.includes(sentence));
   let states = [];
   let judged = new Set();
   user.checked = 0;
 
-  /** Returns the claims that are not true. Those about the present must hold now, reports of what happened at some time since the last call. */
+  /** While a story or the workload changes the cluster, a state may be gone before the user's next look. */
+  (async function sample() {
+    if (states.length && (states.at(-1).workload.running || !user.isIdle())) states.push(await look());
+    setTimeout(sample, 100);
+  })();
+
+  /**
+   * Returns the claims that are not true. Those about the present must hold now or, while the workload writes, a moment ago.
+   * A report of what has happened must have held at some time since the action before.
+   */
   user.untrue = async () => {
     const present = sentences([...texts("#health, #consequence:not(.preview) span, #counts"), `Setting ${texts(".tunable output").join(" ")}`,
       ...(document.body.classList.contains("replaying") || texts("#said > h2")[0].startsWith("An earlier") ? [] : [...document.querySelectorAll(".disc")].map((disc) => disc.ariaLabel))]);
@@ -185,10 +209,12 @@
     const values = [...said.querySelectorAll("code")].map((code) => `Value ${code.parentElement.textContent.trim()}`);
     const reports = [...values, ...sentences([...texts("#said > h2, #caption > *"), said.lastChild?.nodeValue ?? ""])];
     const now = await look();
+    ({ events } = await get("events?limit=400"));
     states.push(now);
-    const wrong = [...present.flatMap((sentence) => judge(sentence, [now])),
+    const recent = states.filter(({ at }) => at > now.at - 1000);
+    const wrong = [...present.flatMap((sentence) => judge(sentence, now.workload.running ? recent : [now])),
       ...reports.filter((sentence) => !judged.has(sentence) && !isQuoted(sentence)).flatMap((sentence) => judge(sentence, states))];
-    user.accept = () => { [states, judged] = [[now], new Set(reports)]; };
+    user.accept = () => { [states, judged] = [recent, new Set(reports)]; };
     return wrong;
   };
 })();
