@@ -10,7 +10,14 @@ import java.util.Random;
 final class RandomUser {
     private static final List<String> KEYS = List.of("cart_42", "cart_42", "cart_7", "..", "a/b?c#d", "größe 1", "<b>");
     private static final List<String> VALUES = List.of(
-            "{\"laptop\":2,\"mouse\":1}", "{\"items\":[\"lamp\"]}", "plain words", "42", "[1,2]", "", "<img src=x>", "{");
+            "{\"laptop\":2,\"mouse\":1}",
+            "{\"items\":[\"lamp\"]}",
+            "plain words",
+            "42",
+            "[1,2]",
+            "",
+            "<img src=x>",
+            "{");
 
     private final Page page;
     private final Random random;
@@ -37,9 +44,10 @@ final class RandomUser {
     /** Requests, menus and stories are chosen more often, as the rest of the page shows what they did. */
     private static List<?> weighted(List<?> kinds) {
         return kinds.stream()
-                .flatMap(kind -> Collections.nCopies(
-                        List.of("put", "get", "next", "ring disc").contains(kind) ? 4 : 1, kind)
-                        .stream())
+                .flatMap(kind ->
+                        Collections.nCopies(
+                                List.of("put", "get", "next", "ring disc").contains(kind) ? 4 : 1, kind)
+                                .stream())
                 .toList();
     }
 

@@ -47,7 +47,8 @@ class RandomUserIT extends PageFixture {
                 List<Object> wrong = new ArrayList<>((List<?>) poll(page, "user.untrue()", List.of(), REDRAW));
                 wrong.addAll((List<?>) page.evaluate("user.accept(), user.overdue(" + FROZEN.toMillis() + ")"));
                 wrong.forEach(problem -> problems.add(action + ": " + problem));
-                System.out.println(action + " " + (System.nanoTime() - t0) / 1000000 + " " + page.textContent("#health") + " " + wrong);
+                System.out.println(action + " " + (System.nanoTime() - t0) / 1000000 + " " + page.textContent("#health")
+                        + " " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
 
