@@ -27,7 +27,7 @@ class RandomUserIT extends PageFixture {
     /** How long the user waits for the page before doing the next thing all the same. */
     private static final Duration PATIENCE = Duration.ofMillis(600);
 
-    private static final Duration REDRAW = Duration.ofSeconds(Integer.getInteger("redraw", 15));
+    private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
 
     @Test
@@ -41,14 +41,12 @@ class RandomUserIT extends PageFixture {
             RandomUser user = new RandomUser(page, SEED);
             List<String> problems = new ArrayList<>();
             for (int i = 1; i <= ACTIONS; i++) {
-                long t0 = System.nanoTime();
                 String action = "seed " + SEED + ", action " + i + " (" + user.act() + ")";
                 poll(page, "user.isIdle()", true, PATIENCE);
                 List<Object> wrong = new ArrayList<>((List<?>) poll(page, "user.untrue()", List.of(), REDRAW));
                 wrong.addAll((List<?>) page.evaluate("user.accept(), user.overdue(" + FROZEN.toMillis() + ")"));
                 wrong.forEach(problem -> problems.add(action + ": " + problem));
-                System.out.println(action + " " + (System.nanoTime() - t0) / 1000000 + " " + page.textContent("#health")
-                        + " " + wrong);
+                System.out.println(action + ": " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
 

@@ -187,7 +187,7 @@
   const texts = (selector) => [...document.querySelectorAll(selector)].map((element) => element.textContent);
   const sentences = (list) => list.flatMap((text) => text.split(/[.;?](?: |$)/)).filter(Boolean);
   /** The server's own words, which the page passes on. */
-  const isQuoted = (sentence) => answered(({ detail }) => detail.includes(sentence)) || events.some(({ text }) => text.includes(sentence));
+  const isQuoted = (sentence) => answered(({ detail }) => detail.includes(sentence.replace("The nodes say: ", ""))) || events.some(({ text }) => text.includes(sentence));
   let states = [];
   let judged = new Set();
   user.checked = 0;
