@@ -183,6 +183,9 @@ final class Paxos {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;
         }
+        if (ballot.hasState() && isDamaged(ballot.state())) {
+            return;
+        }
         lastBallotNanos = services.runtime().nanoTime();
         Vote known = vote.number() == ballot.number() ? vote : new Vote(ballot.number(), 0, 0, NOTHING);
         highestRound = Math.max(highestRound, ballot.round());
@@ -205,6 +208,17 @@ final class Paxos {
         services.meta().sync(MetaKey.VOTE.put(next.bytes()), () -> answer.accept(granted), this::logNotStored);
     }
 
+    /** A vote for a state that cannot be read would stop this node, also after each restart. Its sender repeats it. */
+    private boolean isDamaged(byte[] state) {
+        try {
+            ClusterStateCodec.decode(state);
+            return false;
+        } catch (IllegalArgumentException e) {
+            LOG.warn("node {}: ignored a message of a vote: {}", services.id(), e.getMessage());
+            return true;
+        }
+    }
+
     private void logNotStored(StorageException failure) {
         LOG.warn(
                 "node {}: cannot vote on a change of members, as its storage has failed: {}",
@@ -219,7 +233,8 @@ final class Paxos {
         if (proposal == null
                 || response.number() != proposal.number
                 || response.round() != proposal.round
-                || response.hasState() != proposal.isSecondPhase) {
+                || response.hasState() != proposal.isSecondPhase
+                || response.acceptedRound() > 0 && isDamaged(response.accepted())) {
             return;
         }
         if (!response.isGranted()) {

@@ -145,9 +145,13 @@ public final class TestNetwork {
 
     /** Delivers a sent message again, to the node that now listens at its address. */
     public void repeat(Sent message) {
-        byte[] bytes = new MessageFrame(message.envelope()).bytes();
+        deliver(message.to(), new MessageFrame(message.envelope()).bytes());
+    }
+
+    /** Delivers any bytes to a node. */
+    public void deliver(String to, byte[] bytes) {
         for (Endpoint target : List.copyOf(listening.values())) {
-            if (target.id().equals(message.to())) {
+            if (target.id().equals(to)) {
                 time.after(DELAY_NANOS, () -> target.receiver().receive(Frame.of(bytes)));
             }
         }
