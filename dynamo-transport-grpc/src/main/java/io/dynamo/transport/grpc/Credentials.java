@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
+import io.grpc.ServerTransportFilter;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
@@ -58,6 +59,11 @@ final class Credentials {
                 .trustManager(new LoggingTrustManager(trust, callers))
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
+    }
+
+    /** Returns the check of each accepted connection; without TLS it lets all pass. */
+    ServerTransportFilter filter() {
+        return trust == null ? new ServerTransportFilter() {} : new ResumedSessions(trust, callers);
     }
 
     ChannelCredentials client() {

@@ -208,7 +208,8 @@ final class GrpcEndpoint {
     }
 
     private NettyServerBuilder harden(NettyServerBuilder builder) {
-        builder.flowControlWindow(Dialer.WINDOW_BYTES)
+        builder.addTransportFilter(credentials.filter())
+                .flowControlWindow(Dialer.WINDOW_BYTES)
                 .maxInboundMessageSize(settings.queueBytesMax() + BATCH_BYTES_EXTRA)
                 .maxInboundMetadataSize(GrpcTransport.METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
