@@ -92,7 +92,7 @@ public interface StorageEngine extends AutoCloseable {
 
     /**
      * Returns which durable data was missing when the engine was opened. Reports only a rollback, that is, a consistent
-     * older state that lacks the latest writes. An engine with damaged data must not open at all.
+     * older state that lacks the latest writes. An engine that cannot tell which data is damaged must not open.
      *
      * @return a description; empty if nothing is missing, or if the engine cannot tell
      */
@@ -105,6 +105,35 @@ public interface StorageEngine extends AutoCloseable {
      * opened.
      */
     default void acknowledgeRollback() {}
+
+    /**
+     * Sets the listener for damage that a read, a write or a check of the engine's own finds. It is called on any
+     * thread, also for damage that was found before: once, and once more after each {@link #rebuild}.
+     */
+    default void onDamage(Consumer<StorageException> listener) {}
+
+    /**
+     * Replaces all data, to get rid of damaged files. Returns at once. Until the rebuild ends, writes are refused and
+     * reads see the old data; they may fail at the moment of the switch. A crash leaves either the old data or the new.
+     *
+     * @param content supplies the new data, on a thread that may block. If it throws, the old data stays
+     * @param completion called once, on any thread, with null on success or else with the failure
+     */
+    default void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
+        completion.accept(new StorageException("this storage engine cannot be rebuilt", null));
+    }
+
+    /** Receives the data of a {@link #rebuild}. */
+    @FunctionalInterface
+    interface Sink {
+
+        /**
+         * Stores a value, in place of an earlier one of the key. May wait for the disk.
+         *
+         * @throws StorageException if the rebuild has failed
+         */
+        void put(KeySpace space, byte[] key, byte[] value);
+    }
 
     /**
      * {@return the engine's metrics, by dotted lower-case name} Two have a meaning for all engines:

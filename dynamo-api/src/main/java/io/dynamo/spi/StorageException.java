@@ -10,6 +10,9 @@ public final class StorageException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Whether stored bytes are wrong or gone. */
+    private final boolean isDamage;
+
     /**
      * Creates the exception.
      *
@@ -17,6 +20,27 @@ public final class StorageException extends RuntimeException {
      * @param cause the underlying failure, if any
      */
     public StorageException(String message, @Nullable Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private StorageException(String message, @Nullable Throwable cause, boolean isDamage) {
         super(message, cause);
+        this.isDamage = isDamage;
+    }
+
+    /**
+     * {@return an exception for stored bytes that are wrong or gone} The node may give such data up, so never use it
+     * for a failure that can pass, such as a lack of file handles.
+     *
+     * @param message what failed, and where
+     * @param cause the underlying failure, if any
+     */
+    public static StorageException damage(String message, @Nullable Throwable cause) {
+        return new StorageException(message, cause, true);
+    }
+
+    /** {@return whether stored bytes are wrong or gone, so that another attempt will fail too} */
+    public boolean isDamage() {
+        return isDamage;
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.datadir;
 
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -29,7 +30,7 @@ public final class RecoveryState {
     public enum State {
         /** The directory is new. No member has said yet whether the node had another one before. */
         UNKNOWN(0),
-        /** The node had another directory before: its data has to be copied from the other replicas. */
+        /** The node had another directory before, or a damaged one: its data has to be copied from the other replicas. */
         DATA_LOST(1),
         /** No member knows an earlier directory: there is nothing to recover. */
         FIRST_START(2),
@@ -79,6 +80,12 @@ public final class RecoveryState {
             BitSet all = (BitSet) partitions.clone();
             all.or(more);
             return all.isEmpty() ? DONE : new Progress(State.ROLLED_BACK, all);
+        }
+
+        Progress damaged(BitSet more) {
+            BitSet all = (BitSet) partitions.clone();
+            all.or(more);
+            return new Progress(state == State.UNKNOWN || state == State.ROLLED_BACK ? state : State.DATA_LOST, all);
         }
 
         byte[] bytes() {
@@ -309,7 +316,22 @@ public final class RecoveryState {
         return markRolledBack(partitions);
     }
 
-    /** Restarts recovery after the old records were deleted. */
+    /**
+     * Starts recovery because a rebuild of the storage drops damaged records. No partition counts as recovered until
+     * {@link #resume}.
+     *
+     * @param rebuilt receives the state, so that the new storage never passes for a complete one
+     */
+    public void markDamagedAndPause(BitSet partitions, StorageEngine.Sink rebuilt) {
+        isPaused = true;
+        Progress damaged = Objects.requireNonNull(reached.updateAndGet(before -> before.damaged(partitions)));
+        isStored = false;
+        shown = damaged;
+        write();
+        rebuilt.put(KeySpace.META, MetaKey.RECOVERY.bytes(), damaged.bytes());
+    }
+
+    /** Restarts recovery after the old or damaged records were deleted. */
     public void resume() {
         isPaused = false;
         startRecovery.run();

@@ -193,9 +193,14 @@ final class NodeOpener {
         try {
             return storage.open();
         } catch (StorageException e) {
-            throw new StorageFailedException(
-                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), e);
+            throw unusable(e);
         }
+    }
+
+    private StorageFailedException unusable(StorageException e) {
+        String remedy = e.isDamage() ? "; restore the files, or " + NodeCore.REPLACE_DIRECTORY : "";
+        return new StorageFailedException(
+                "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage() + remedy, e);
     }
 
     /** Binds the transport. */
@@ -242,8 +247,7 @@ final class NodeOpener {
                     "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s");
         } catch (StorageException e) {
             release(endpoint, engine);
-            throw new StorageFailedException(
-                    "node " + settings.nodeId() + " cannot use its storage: " + e.getMessage(), e);
+            throw unusable(e);
         } catch (RuntimeException | Error e) {
             release(endpoint, engine);
             throw e;

@@ -29,6 +29,8 @@ final class HintCounters {
     private final NavigableMap<Integer, Integer> partitions = new TreeMap<>();
     private final Map<StoredKey, Change> staged = new LinkedHashMap<>();
     private volatile long count;
+    // The size of the counted hints.
+    private long bytes;
     private Runnable onFirst = () -> {};
 
     /** A change that is not durable yet, and the bytes that it frees. */
@@ -125,6 +127,7 @@ final class HintCounters {
             throw new HintsFullException(quota.bytesMax());
         }
         recount.counted(key);
+        bytes += more;
         count(key, isCounted ? before.hint() : Hint.NONE, after.hint());
         Change change = new Change(key, before, after, Math.max(0, -more));
         staged.put(key, change);
@@ -134,7 +137,22 @@ final class HintCounters {
     /** Counts a hint that was on disk when the node started. */
     void found(StoredKey key, StoredRecord record) {
         quota.add(size(key, record));
+        bytes += size(key, record);
         count(key, Hint.NONE, record.hint());
+    }
+
+    /** Forgets all hints but the staged ones, and restarts the recount. */
+    void reset() {
+        recount.restart(partitions.keySet());
+        quota.add(-bytes);
+        bytes = 0;
+        count = 0;
+        targets.clear();
+        partitions.clear();
+        staged.forEach((key, change) -> {
+            recount.counted(key);
+            found(key, change.after());
+        });
     }
 
     /** Frees the space of a deleted hint, and corrects the counts if the commit has failed. */
@@ -150,6 +168,7 @@ final class HintCounters {
             // If the disk cannot be read, assume that the hint exists, so that scans look for it.
             StoredRecord real = read != null ? read : change.after().hint().isNone() ? change.before() : change.after();
             quota.add(size(key, real) - size(key, change.after()));
+            bytes += size(key, real) - size(key, change.after());
             count(key, change.after().hint(), real.hint());
         }
     }

@@ -7,6 +7,7 @@ import io.dynamo.spi.StorageException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
@@ -35,6 +36,12 @@ final class HintRecount {
         partitions.set(which);
         partition = partitions.nextSetBit(0);
         next = StoredKey.partitionRange(partition);
+    }
+
+    /** Starts over, with some more partitions that may contain hints. */
+    void restart(Set<Integer> more) {
+        ahead.clear();
+        more.forEach(this::mayBeIn);
     }
 
     /** Returns whether all hints are counted. */

@@ -125,6 +125,11 @@ public final class PendingHandoffs implements CommitParticipant {
         return hints.countMore();
     }
 
+    /** Forgets the counts, as hints may be gone from the engine. {@link #countMore} counts the remaining ones. */
+    public void countAnew() {
+        hints.counts().reset();
+    }
+
     /** Returns the number of keys to deliver. Hints from before the start are missing until they are counted. */
     public long count() {
         return hints.counts().count() + missedWrites.count();

@@ -58,11 +58,16 @@ import java.util.function.Function;
  */
 public final class NodeCore {
 
+    /** What an operator does about damage that the node cannot repair. */
+    public static final String REPLACE_DIRECTORY =
+            "move the data directory away and start the node on an empty one, which it fills from the other owners";
+
     private final NodeServices services;
     private final OperationLimit limit;
     private final FrameReceiver receiver;
     private final NodeLanes lanes;
     private final NodeHealth health;
+    private final DamageRepair damage;
     private final Membership membership;
     private final RequestFilter filter;
     private final StopReason problem;
@@ -91,7 +96,8 @@ public final class NodeCore {
         this.membership = new Membership(services, links, lanes, state);
         this.filter = new RequestFilter(services, membership);
         this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
-        this.health = new NodeHealth(services, membership, lanes);
+        this.damage = new DamageRepair(services, membership, lanes);
+        this.health = new NodeHealth(services, membership, lanes, damage);
     }
 
     /**
@@ -119,6 +125,7 @@ public final class NodeCore {
         services.recovery().onRecoveryNeeded(lanes::startRecovery);
         membership.start(lanes::returned, lanes::backgroundReport, health::isCatchingUp);
         lanes.startAntiEntropy();
+        damage.start(() -> isClosed);
         lanes.expireWriteIds(() -> isClosed);
     }
 
@@ -304,10 +311,9 @@ public final class NodeCore {
 
     /** Returns whether the node can serve requests. */
     public Health health() {
-        String why = !problem.isEmpty()
-                ? problem.get()
-                : isClosed ? "closed" : services.incarnations().problem();
-        return health.now(why);
+        // A restart does not cure damage, and would interrupt its repair.
+        String storage = damage.problem().isEmpty() ? services.incarnations().problem() : "";
+        return health.now(!problem.isEmpty() ? problem.get() : isClosed ? "closed" : storage);
     }
 
     /** Returns the state of each member as this node sees it, the writes that wait for it here, and its own recovery. */

@@ -25,8 +25,10 @@ final class NodeHealth {
     private final RecoveryState recovery;
     private final NodeLanes lanes;
     private final HintQuota hints;
+    private final DamageRepair damage;
 
-    NodeHealth(NodeServices services, Membership membership, NodeLanes lanes) {
+    NodeHealth(NodeServices services, Membership membership, NodeLanes lanes, DamageRepair damage) {
+        this.damage = damage;
         this.settings = services.settings();
         this.membership = membership;
         this.recovery = services.recovery();
@@ -69,12 +71,15 @@ final class NodeHealth {
     }
 
     /**
-     * Returns whether this node has data to recover or to hand off. While members change, it must also have a link to
+     * Returns whether this node has data to repair, recover or hand off. While members change, it must also have a link to
      * each of them, or its reads would miss new owners; and a leaving node has to hand off every hint. It waits for
      * that only once reads have moved: until then it is a fallback, and gets new hints while clients write to a removed
      * owner.
      */
     boolean isCatchingUp() {
+        if (!damage.problem().isEmpty()) {
+            return true;
+        }
         ClusterState state = membership.state();
         if (lanes.isCatchingUp() || state.phase() == ClusterState.Phase.STABLE) {
             return lanes.isCatchingUp();
@@ -94,6 +99,7 @@ final class NodeHealth {
     Health now(String why) {
         List<String> missing = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
+        Optional.of(damage.problem()).filter(problem -> !problem.isEmpty()).ifPresent(reasons::add);
         for (Peer peer : membership.peers()) {
             if (!peer.isLinked()) {
                 missing.add(peer.id());
@@ -122,7 +128,8 @@ final class NodeHealth {
         }
         for (Peer peer : membership.peers()) {
             if (peer.isCatchingUp()) {
-                reasons.add(peer.id() + ": recovers data, or hands off writes that a returned member has missed");
+                reasons.add(peer.id()
+                        + ": repairs or recovers data, or hands off writes that a returned member has missed");
             }
         }
     }

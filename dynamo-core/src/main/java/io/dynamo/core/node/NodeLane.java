@@ -49,7 +49,7 @@ record NodeLane(
     void follow(RoutingTable table, Runnable done) {
         antiEntropy.ownersChange();
         routing.follow(table);
-        data.replica().ownersChanged();
+        data.replica().forgetCached();
         data.replica().whenCommitted(done);
     }
 }

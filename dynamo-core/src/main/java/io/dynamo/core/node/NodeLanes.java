@@ -155,6 +155,12 @@ final class NodeLanes implements Lanes {
                 int partition = StoredKey.partitionOf(scan.next().getKey());
                 found.add(partition);
                 from = StoredKey.endOfPartition(partition);
+            } catch (StorageException e) {
+                if (!e.isDamage()) {
+                    throw e;
+                }
+                // The node has to start in order to repair itself.
+                return IntStream.range(0, node.partitions()).boxed().toList();
             }
         }
         return found;
@@ -291,6 +297,17 @@ final class NodeLanes implements Lanes {
                 partitionDone.run();
             }));
         }
+    }
+
+    /** Drops what the lanes remember of the stored data, after the engine was rebuilt. */
+    void reload(Runnable done) {
+        Runnable laneDone = countdown(lanes.size(), done);
+        onEach(lane -> {
+            lane.data().replica().forgetCached();
+            lane.data().handoffs().countAnew();
+            findHints(lane);
+            laneDone.run();
+        });
     }
 
     /** Starts recovery after data loss: copies missing data of all incomplete partitions from their other owners. */

@@ -49,7 +49,7 @@ public final class RecordCodec {
             VersionSet set = VersionSetCodec.decode(new Slice(bytes, in.position(), in.remaining()));
             return new StoredRecord(set, own);
         } catch (RuntimeException e) {
-            throw new StorageException(
+            throw StorageException.damage(
                     "the stored record of " + key + " is corrupt (" + e.getMessage() + "); it is not served", e);
         }
     }

@@ -323,9 +323,8 @@ public final class Replica {
         writeIds.mayBeIn(partition);
     }
 
-    /** Called when the keys that this node owns have changed. */
-    public void ownersChanged() {
-        // A cached hint may be a record now, or the reverse.
+    /** Empties the cache: after a change of owners a cached hint may be a record, and after a rebuild it may be gone. */
+    public void forgetCached() {
         stored.forget();
     }
 

@@ -52,6 +52,7 @@ final class Committer implements Runnable {
     private final AtomicLong batches = new AtomicLong();
     private final Thread thread;
     private volatile @Nullable StorageException failure;
+    private volatile boolean isSuspended;
 
     // Created beforehand, because there is no memory for it when it is needed.
     private final StorageException outOfMemory = new StorageException("a commit failed, as the heap was full", null);
@@ -145,6 +146,11 @@ final class Committer implements Runnable {
     /** Lets the next commit overwrite the sequence file, so that the next open no longer reports the rollback. */
     void acknowledgeRollback() {
         unacknowledgedRollback = false;
+    }
+
+    /** Sets whether batches are refused for a rebuild, including those in the queue. */
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
     }
 
     boolean hasFailed() {
@@ -243,8 +249,8 @@ final class Committer implements Runnable {
             try {
                 commit(current);
             } catch (RocksDBException | IOException | RuntimeException | Error e) {
-                outcome = RocksDbErrors.failed(
-                        "commit of " + current.size() + " batches (they may or may not have been written)", path, e);
+                outcome = database.failed(
+                        "commit of " + current.size() + " batches (they may or may not have been written)", e);
                 failure = outcome;
             }
         }
@@ -319,6 +325,9 @@ final class Committer implements Runnable {
     }
 
     private @Nullable StorageException refusal() {
+        if (isSuspended) {
+            return new StorageException("the engine at " + path + " is being rebuilt; nothing was written", null);
+        }
         StorageException first = failure;
         return first == null
                 ? null

@@ -1,8 +1,11 @@
 package io.dynamo.storage.rocksdb;
 
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageException;
 import io.dynamo.storage.rocksdb.SequenceFile.Reading;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -36,11 +40,17 @@ import org.rocksdb.WriteOptions;
 final class NativeDatabase {
 
     private static final int BLOOM_BITS_PER_KEY = 10;
+    /** The only key of RocksDB's default column family. */
+    private static final byte[] SEQUENCE_BASE = "sequence-base".getBytes(StandardCharsets.UTF_8);
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Map<KeySpace, ColumnFamilyHandle> handles = new EnumMap<>(KeySpace.class);
     private final List<ColumnFamilyHandle> opened = new ArrayList<>();
     private final RocksDB db;
+    private final Path path;
+
+    /** Completes with the first damage that is found. */
+    final CompletableFuture<StorageException> damage = new CompletableFuture<>();
 
     final Cache cache;
     final Statistics statistics;
@@ -49,6 +59,7 @@ final class NativeDatabase {
     final WriteOptions buffered;
 
     private NativeDatabase(RocksDbSettings settings, boolean create) throws RocksDBException {
+        path = settings.path();
         try {
             cache = own(new LRUCache(settings.blockCacheBytes()));
             statistics = own(new Statistics());
@@ -89,6 +100,28 @@ final class NativeDatabase {
 
     RocksDB db() {
         return db;
+    }
+
+    /** Converts the failure of a call, and reports it if it is damage. */
+    StorageException failed(String action, Throwable cause) {
+        StorageException failure = RocksDbErrors.failed(action, path, cause);
+        if (failure.isDamage()) {
+            damage.complete(failure);
+        }
+        return failure;
+    }
+
+    /** Returns the sequence number that the predecessors of a rebuilt database have reached; 0 if there were none. */
+    long sequenceBase() throws RocksDBException {
+        byte[] stored = db.get(SEQUENCE_BASE);
+        return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+    }
+
+    void setSequenceBase(long base) throws RocksDBException {
+        db.put(
+                synced,
+                SEQUENCE_BASE,
+                ByteBuffer.allocate(Long.BYTES).putLong(base).array());
     }
 
     ColumnFamilyHandle handle(KeySpace space) {

@@ -3,6 +3,7 @@ package io.dynamo.storage.rocksdb;
 import io.dynamo.spi.StorageException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -23,7 +24,18 @@ final class RocksDbErrors {
         String advice = cause instanceof RocksDBException e
                 ? advice(e)
                 : cause instanceof AccessDeniedException ? NOT_PERMITTED : "";
-        return new StorageException(action + " failed in " + path + ": " + cause.getMessage() + advice, cause);
+        String message = action + " failed in " + path + ": " + cause.getMessage();
+        return cause instanceof RocksDBException e && isDamage(e)
+                ? StorageException.damage(message + "; a file is damaged", cause)
+                : new StorageException(message + advice, cause);
+    }
+
+    /** Returns whether a checksum failed, a sector is unreadable, or a file is missing. */
+    private static boolean isDamage(RocksDBException e) {
+        Status status = e.getStatus();
+        return (status != null && status.getCode() == Status.Code.Corruption)
+                || Stream.of("orruption", "checksum", "Input/output error", "No such file")
+                        .anyMatch(String.valueOf(e.getMessage())::contains);
     }
 
     private static String advice(RocksDBException e) {
@@ -38,11 +50,6 @@ final class RocksDbErrors {
         }
         if (text.contains("No space left") || (status != null && status.getSubCode() == Status.SubCode.NoSpace)) {
             return "; the disk is full: free some space, then open the engine again";
-        }
-        if (text.contains("orruption")
-                || text.contains("checksum")
-                || (status != null && status.getCode() == Status.Code.Corruption)) {
-            return "; a file is damaged: check the disk, and replace this node's data instead of repairing it";
         }
         return "";
     }

@@ -17,6 +17,7 @@ final class RocksDbScan implements StorageEngine.Scan {
 
     private final NativeCallGuard nativeCallGuard;
     private final Path path;
+    private final NativeDatabase database;
     private final Set<RocksDbScan> open;
     private final @Nullable Slice end;
     private final ReadOptions options;
@@ -35,6 +36,7 @@ final class RocksDbScan implements StorageEngine.Scan {
             byte @Nullable [] to) {
         this.nativeCallGuard = nativeCallGuard;
         this.path = path;
+        this.database = database;
         this.open = open;
         // RocksDB treats an empty upper bound as no bound.
         empty = to != null && to.length == 0;
@@ -114,7 +116,7 @@ final class RocksDbScan implements StorageEngine.Scan {
             // An invalid iterator means the end of the range or an unreadable block. The status distinguishes them.
             iterator.status();
         } catch (RocksDBException e) {
-            throw RocksDbErrors.failed("scan", path, e);
+            throw database.failed("scan", e);
         }
         return false;
     }

@@ -47,6 +47,18 @@ record RocksDbSettings(
         }
     }
 
+    /** Returns the same settings for another directory. */
+    RocksDbSettings at(Path other) {
+        return new RocksDbSettings(
+                other,
+                blockCacheBytes,
+                writeBufferBytes,
+                openFilesMax,
+                queuedBatchesMax,
+                queuedBytesMax,
+                nativeDirectory);
+    }
+
     /** Returns the directory of RocksDB's own files, which are kept apart from the sequence file. */
     Path database() {
         return path.resolve("db");

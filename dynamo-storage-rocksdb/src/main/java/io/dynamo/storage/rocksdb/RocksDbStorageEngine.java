@@ -38,7 +38,9 @@ final class RocksDbStorageEngine implements StorageEngine {
     private final NativeDatabase database;
     private final SequenceFile sequences;
     private final Committer committer;
+    private final Scrubber scrubber;
     private final String detectedRollback;
+    private final long sequenceBase;
     private final NativeCallGuard nativeCallGuard = new NativeCallGuard();
     private final Set<RocksDbScan> scans = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -49,7 +51,10 @@ final class RocksDbStorageEngine implements StorageEngine {
             NativeDatabase database,
             SequenceFile sequences,
             Committer committer,
-            String detectedRollback) {
+            String detectedRollback)
+            throws RocksDBException {
+        this.sequenceBase = database.sequenceBase();
+        this.scrubber = new Scrubber(settings, database);
         this.detectedRollback = detectedRollback;
         this.path = settings.path();
         this.database = database;
@@ -81,8 +86,9 @@ final class RocksDbStorageEngine implements StorageEngine {
                     new Committer(settings, database, sequences, new Committer.LogEnd(recovered, reading.synced()));
             RocksDbStorageEngine engine = new RocksDbStorageEngine(settings, database, sequences, committer, rollback);
             committer.start();
+            engine.scrubber.start();
             return engine;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RocksDBException | RuntimeException e) {
             StorageException failure =
                     e instanceof StorageException known ? known : RocksDbErrors.failed("opening", settings.path(), e);
             try {
@@ -100,7 +106,7 @@ final class RocksDbStorageEngine implements StorageEngine {
         try {
             return database.db().get(database.handle(space), database.readOptions, key);
         } catch (RocksDBException e) {
-            throw RocksDbErrors.failed("read of " + space, path, e);
+            throw database.failed("read of " + space, e);
         } finally {
             nativeCallGuard.exit();
         }
@@ -171,7 +177,7 @@ final class RocksDbStorageEngine implements StorageEngine {
 
     @Override
     public long durableSequence() {
-        return committer.synced();
+        return sequenceBase + committer.synced();
     }
 
     @Override
@@ -182,6 +188,40 @@ final class RocksDbStorageEngine implements StorageEngine {
     @Override
     public void acknowledgeRollback() {
         committer.acknowledgeRollback();
+    }
+
+    @Override
+    public void onDamage(Consumer<StorageException> listener) {
+        var unused = database.damage.thenAccept(listener);
+    }
+
+    /** Refuses all writes from now on. When it returns, every accepted write has ended. */
+    void suspendWrites() {
+        CompletableFuture<?> ended;
+        enter();
+        try {
+            committer.setSuspended(true);
+            ended = committer.requestSync();
+        } finally {
+            nativeCallGuard.exit();
+        }
+        ended.join();
+    }
+
+    void resumeWrites() {
+        committer.setSuspended(false);
+    }
+
+    /** Makes the sequence numbers continue those of another engine, from the next open on. */
+    void succeed(StorageEngine predecessor) {
+        enter();
+        try {
+            database.setSequenceBase(predecessor.durableSequence());
+        } catch (RocksDBException e) {
+            throw database.failed("rebuild", e);
+        } finally {
+            nativeCallGuard.exit();
+        }
     }
 
     @Override
@@ -217,6 +257,7 @@ final class RocksDbStorageEngine implements StorageEngine {
     /** Closes in this order: wait for running calls, commit the queue, release scans, sync, release native objects. */
     private void closeOnce() {
         nativeCallGuard.close();
+        scrubber.stop();
         committer.stop();
         List.copyOf(scans).forEach(RocksDbScan::release);
         @Nullable Exception failure = null;

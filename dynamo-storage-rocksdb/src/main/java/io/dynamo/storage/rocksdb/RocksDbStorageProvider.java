@@ -22,6 +22,6 @@ public final class RocksDbStorageProvider implements StorageProvider {
     @Override
     public Opener configure(PluginConfig config) {
         RocksDbSettings settings = RocksDbSettings.read(config);
-        return () -> RocksDbStorageEngine.open(settings);
+        return () -> new RebuildableEngine(settings);
     }
 }

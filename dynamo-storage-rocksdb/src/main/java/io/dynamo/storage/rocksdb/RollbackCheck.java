@@ -16,10 +16,6 @@ import java.util.stream.Stream;
  */
 final class RollbackCheck {
 
-    private static final String ADVICE =
-            "; restore the missing files, or move the directory away and start the node on an empty one:"
-                    + " it then copies its data from the other replicas";
-
     private RollbackCheck() {}
 
     /** Checks the files before RocksDB opens them, and creates the sequence file of a new engine. */
@@ -82,8 +78,7 @@ final class RollbackCheck {
             problem = "the database is gone or lost its file CURRENT; it had " + reading.last() + " changes";
         }
         if (problem != null) {
-            throw new StorageException(
-                    "the storage at " + settings.path() + " cannot be trusted: " + problem + ADVICE, null);
+            throw StorageException.damage("the storage at " + settings.path() + " cannot be trusted: " + problem, null);
         }
     }
 
@@ -93,7 +88,7 @@ final class RollbackCheck {
         }
     }
 
-    private static void syncDirectory(Path directory) throws IOException {
+    static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (java.nio.file.AccessDeniedException e) {

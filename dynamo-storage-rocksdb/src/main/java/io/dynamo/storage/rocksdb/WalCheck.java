@@ -1,5 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
+import io.dynamo.spi.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,7 +28,7 @@ final class WalCheck {
     /**
      * Checks all log files of a database.
      *
-     * @throws IOException if a file contains a record of a recycled log, or cannot be read
+     * @throws StorageException if a file contains a record of a recycled log
      */
     static void run(Path database) throws IOException {
         List<Path> logs;
@@ -65,8 +66,10 @@ final class WalCheck {
         while (at + HEADER_BYTES <= length) {
             int type = Byte.toUnsignedInt(block.get(at + TYPE_AT));
             if (isRecycled(type)) {
-                throw new IOException("the record at byte " + (start + at) + " of " + log + " has type " + type
-                        + ", which this engine never writes: the file is damaged");
+                throw StorageException.damage(
+                        "the record at byte " + (start + at) + " of " + log + " has type " + type
+                                + ", which this engine never writes: the file is damaged",
+                        null);
             }
             at += HEADER_BYTES + Short.toUnsignedInt(block.getShort(at + LENGTH_AT));
         }

@@ -94,6 +94,16 @@ final class SlowStorageEngine implements StorageEngine {
     }
 
     @Override
+    public void onDamage(Consumer<StorageException> listener) {
+        inner.onDamage(listener);
+    }
+
+    @Override
+    public void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
+        inner.rebuild(content, completion);
+    }
+
+    @Override
     public Map<String, Long> statistics() {
         return inner.statistics();
     }

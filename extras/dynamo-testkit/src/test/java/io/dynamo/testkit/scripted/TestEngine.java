@@ -9,6 +9,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +51,9 @@ public final class TestEngine implements StorageEngine {
     public volatile int entriesRead;
     /** Runs once inside the next read, while the reading lane is busy. */
     private @Nullable Runnable duringNextRead;
+
+    private final List<Map.Entry<KeySpace, byte[]>> damaged = new ArrayList<>();
+    private Consumer<StorageException> damageListener = damage -> {};
 
     /** Returns a copy of this disk. */
     public TestEngine copy() {
@@ -96,6 +100,39 @@ public final class TestEngine implements StorageEngine {
         kept.write(all, Durability.SYNC, failure -> {});
     }
 
+    /** Makes an entry unreadable until the next rebuild, and reports it. Scans end there. */
+    public void damage(KeySpace space, byte[] key) {
+        damaged.add(Map.entry(space, key));
+        damageListener.accept(StorageException.damage("a wrong checksum", null));
+    }
+
+    private void verify(KeySpace space, byte[] key) {
+        if (damaged.stream().anyMatch(one -> one.getKey() == space && Arrays.equals(one.getValue(), key))) {
+            throw StorageException.damage("a wrong checksum", null);
+        }
+    }
+
+    @Override
+    public void onDamage(Consumer<StorageException> listener) {
+        damageListener = listener;
+    }
+
+    @Override
+    public void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
+        WriteBatch all = new WriteBatch();
+        for (KeySpace space : KeySpace.values()) {
+            entries(space).forEach(entry -> all.delete(space, entry.getKey()));
+        }
+        try {
+            content.accept(all::put);
+        } catch (StorageException e) {
+            completion.accept(e);
+            return;
+        }
+        damaged.clear();
+        kept.write(all, Durability.SYNC, completion);
+    }
+
     public void duringNextRead(Runnable task) {
         duringNextRead = task;
     }
@@ -131,6 +168,7 @@ public final class TestEngine implements StorageEngine {
         if (failsReads) {
             throw new StorageException("a bad block", null);
         }
+        verify(space, key);
         reads++;
         return kept.get(space, key);
     }
@@ -163,15 +201,26 @@ public final class TestEngine implements StorageEngine {
         }
         Scan scan = kept.scan(space, from, to);
         return new Scan() {
+            private Map.@Nullable Entry<byte[], byte[]> ahead = following();
+
+            private Map.@Nullable Entry<byte[], byte[]> following() {
+                return scan.hasNext() ? scan.next() : null;
+            }
+
             @Override
             public boolean hasNext() {
-                return scan.hasNext();
+                if (ahead != null) {
+                    verify(space, ahead.getKey());
+                }
+                return ahead != null;
             }
 
             @Override
             public Map.Entry<byte[], byte[]> next() {
                 entriesRead++;
-                return scan.next();
+                Map.Entry<byte[], byte[]> entry = Objects.requireNonNull(ahead);
+                ahead = following();
+                return entry;
             }
 
             @Override

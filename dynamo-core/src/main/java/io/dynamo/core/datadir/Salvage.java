@@ -1,0 +1,109 @@
+package io.dynamo.core.datadir;
+
+import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.replica.RecordCodec;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies everything that is still readable from a damaged storage engine, and finds the partitions that lose records.
+ * The digests are computed anew, so that anti-entropy sees which records are missing.
+ *
+ * <p>Thread: that of {@link StorageEngine#rebuild}.
+ */
+public final class Salvage {
+
+    private final StorageEngine engine;
+    private final StorageEngine.Sink sink;
+    private final BitSet incomplete = new BitSet();
+
+    private Salvage(StorageEngine engine, StorageEngine.Sink sink) {
+        this.engine = engine;
+        this.sink = sink;
+    }
+
+    /**
+     * Copies the data of all partitions, and the node's own state.
+     *
+     * @return the partitions that may have lost records
+     * @throws StorageException if the node's own state is damaged, or if anything fails for another reason than damage
+     */
+    public static BitSet copy(StorageEngine engine, int partitions, StorageEngine.Sink sink) {
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.META, new byte[0], null)) {
+            scan.forEachRemaining(entry -> sink.put(KeySpace.META, entry.getKey(), entry.getValue()));
+        }
+        Salvage salvage = new Salvage(engine, sink);
+        for (int partition = 0; partition < partitions; partition++) {
+            salvage.copyPartition(partition);
+        }
+        return salvage.incomplete;
+    }
+
+    private void copyPartition(int partition) {
+        byte[] start = StoredKey.partitionRange(partition);
+        byte[] digests = StoredKey.digestsOf(partition);
+        byte[] end = StoredKey.endOfPartition(partition);
+        copyRange(KeySpace.HINTS, start, end);
+        copyRange(KeySpace.WRITE_IDS, start, end);
+        copyRange(KeySpace.MERKLE, start, digests);
+        if (!scan(KeySpace.RECORDS, start, end, (key, record) -> copyRecord(StoredKey.parse(key), record))) {
+            incomplete.set(partition);
+            // A scan cannot pass a damaged block, but the digests name the records behind it.
+            scan(KeySpace.MERKLE, digests, end, (key, digest) -> copyIfReadable(StoredKey.ofTreeKey(key)));
+        }
+    }
+
+    private void copyRange(KeySpace space, byte[] from, byte @Nullable [] to) {
+        scan(space, from, to, (key, value) -> sink.put(space, key, value));
+    }
+
+    /** Reads a range up to the first damage, and returns whether there was none. */
+    private boolean scan(KeySpace space, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> reader) {
+        try (StorageEngine.Scan scan = engine.scan(space, from, to)) {
+            for (Optional<Boolean> more = read(scan::hasNext); more.isPresent(); more = read(scan::hasNext)) {
+                if (!more.get()) {
+                    return true;
+                }
+                Map.Entry<byte[], byte[]> entry = scan.next();
+                reader.accept(entry.getKey(), entry.getValue());
+            }
+            return false;
+        }
+    }
+
+    private void copyIfReadable(StoredKey key) {
+        read(() -> engine.get(KeySpace.RECORDS, key.bytes())).ifPresent(record -> copyRecord(key, record));
+    }
+
+    private void copyRecord(StoredKey key, byte[] bytes) {
+        Optional<Digest> digest = read(() -> RecordCodec.decode(key, bytes).digest(key));
+        if (digest.isEmpty()) {
+            incomplete.set(key.partition());
+            return;
+        }
+        sink.put(KeySpace.RECORDS, key.bytes(), bytes);
+        if (!digest.get().equals(Digest.NONE)) {
+            sink.put(KeySpace.MERKLE, key.treeKey(), digest.get().bytes());
+        }
+    }
+
+    /** Returns the result of a read; empty if it meets damage. Any other failure ends the salvage. */
+    private static <T> Optional<T> read(Supplier<@Nullable T> read) {
+        try {
+            return Optional.ofNullable(read.get());
+        } catch (StorageException e) {
+            if (e.isDamage()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.dynamo.storage.rocksdb;
+
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes all calls to a {@link RocksDbStorageEngine}, and exchanges it for a new one in a rebuild. RocksDB cannot get
+ * rid of a damaged table file otherwise: a compaction that meets it fails, and ends all writes (ADR 0040).
+ */
+final class RebuildableEngine implements StorageEngine {
+
+    private final RocksDbSettings settings;
+    private volatile RocksDbStorageEngine current;
+    private volatile Consumer<StorageException> listener = damage -> {};
+    private volatile @Nullable Thread rebuilder;
+    private boolean isClosed;
+
+    /** Opens the engine, after it has finished a rebuild that a crash has interrupted. */
+    RebuildableEngine(RocksDbSettings settings) {
+        this.settings = settings;
+        this.current = open();
+    }
+
+    private RocksDbStorageEngine open() {
+        try {
+            Replacement.install(settings);
+        } catch (IOException e) {
+            throw RocksDbErrors.failed("opening", settings.path(), e);
+        }
+        RocksDbStorageEngine engine = RocksDbStorageEngine.open(settings);
+        try {
+            // Only now, as RocksDB's lock shows that no other process is rebuilding.
+            Replacement.discard(settings);
+            return engine;
+        } catch (IOException e) {
+            engine.close();
+            throw RocksDbErrors.failed("opening", settings.path(), e);
+        }
+    }
+
+    @Override
+    public void onDamage(Consumer<StorageException> newListener) {
+        listener = newListener;
+        current.onDamage(newListener);
+    }
+
+    @Override
+    public void rebuild(Consumer<Sink> content, Consumer<@Nullable StorageException> completion) {
+        Thread thread =
+                new Thread(() -> completion.accept(replace(content)), "dynamo-rocksdb-rebuild " + settings.path());
+        thread.setDaemon(true);
+        rebuilder = thread;
+        thread.start();
+    }
+
+    private @Nullable StorageException replace(Consumer<Sink> content) {
+        RocksDbStorageEngine old = current;
+        try (Replacement next = new Replacement(settings, old.statistics().getOrDefault("bytes", 0L))) {
+            old.suspendWrites();
+            content.accept(next);
+            switchTo(next);
+            return null;
+        } catch (StorageException e) {
+            return e;
+        } catch (IOException | RuntimeException e) {
+            return RocksDbErrors.failed("rebuild", settings.path(), e);
+        } finally {
+            old.resumeWrites();
+        }
+    }
+
+    private synchronized void switchTo(Replacement next) throws IOException {
+        if (isClosed) {
+            throw RocksDbErrors.closed(settings.path());
+        }
+        next.commit(current);
+        try {
+            current.close();
+        } catch (StorageException obsolete) {
+            // RocksDB repeats the error of a failed compaction here. Its files are released, and about to be deleted.
+        }
+        current = open();
+        current.onDamage(listener);
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        try {
+            current.close();
+        } finally {
+            // A running rebuild fails with its next read.
+            Thread thread = rebuilder;
+            if (thread != null && thread != Thread.currentThread()) {
+                Uninterruptibles.await(thread::join);
+            }
+        }
+    }
+
+    @Override
+    public byte @Nullable [] get(KeySpace space, byte[] key) {
+        return current.get(space, key);
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
+        current.write(batch, durability, completion);
+    }
+
+    @Override
+    public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        return current.scan(space, from, to);
+    }
+
+    @Override
+    public void flush() {
+        current.flush();
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        current.checkpoint(directory);
+    }
+
+    @Override
+    public long durableSequence() {
+        return current.durableSequence();
+    }
+
+    @Override
+    public Optional<String> detectedRollback() {
+        return current.detectedRollback();
+    }
+
+    @Override
+    public void acknowledgeRollback() {
+        current.acknowledgeRollback();
+    }
+
+    @Override
+    public Map<String, Long> statistics() {
+        return current.statistics();
+    }
+}
