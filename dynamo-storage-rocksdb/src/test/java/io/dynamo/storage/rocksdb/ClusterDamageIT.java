@@ -116,10 +116,11 @@ class ClusterDamageIT {
         try (NotesCluster cluster = new NotesCluster(directory, 3)) {
             cluster.writeEverywhere(KEYS);
             for (int fault = Integer.getInteger("dynamo.faults", 50); fault > 0; fault--) {
-                moveLogToTables(cluster, "c");
-                cluster.nodes.restart("c");
                 cluster.writeEverywhere(1 + random.nextInt(KEYS / 4));
                 cluster.nodes.kill("c");
+                if (Engines.files(directory.resolve("c"), ".sst").isEmpty()) {
+                    moveLogToTables(cluster, "c");
+                }
                 String kind = damage(random);
                 outcomes.merge(kind + (restartOrReplace(cluster) ? ": started" : ": refused"), 1, Integer::sum);
                 reads += cluster.assertReads("c", 1);
