@@ -1,5 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
+import org.rocksdb.IndexType;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.storage.rocksdb.SequenceFile.Reading;
@@ -42,6 +43,10 @@ final class NativeDatabase {
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** The only key of RocksDB's default column family. */
     private static final byte[] SEQUENCE_BASE = "sequence-base".getBytes(StandardCharsets.UTF_8);
+    /** The share of the block cache in which indexes and filters are safe from data blocks. */
+    private static final double INDEX_SHARE = 0.75;
+    /** After each range deletion, the next read sorts all those in the write buffer. This many cause a flush. */
+    private static final int RANGE_DELETIONS_MAX = 1_000;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Map<KeySpace, ColumnFamilyHandle> handles = new EnumMap<>(KeySpace.class);
@@ -61,7 +66,7 @@ final class NativeDatabase {
     private NativeDatabase(RocksDbSettings settings, boolean create) throws RocksDBException {
         path = settings.path();
         try {
-            cache = own(new LRUCache(settings.blockCacheBytes()));
+            cache = own(new LRUCache(settings.blockCacheBytes(), /* numShardBits= */ -1, false, INDEX_SHARE));
             statistics = own(new Statistics());
             statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
             readOptions = own(new ReadOptions().setVerifyChecksums(true));
@@ -173,13 +178,17 @@ final class NativeDatabase {
                 .setChecksumType(ChecksumType.kXXH3)
                 // In the block cache, so that its size limits them too.
                 .setCacheIndexAndFilterBlocks(true)
+                // In blocks of 4 KiB, so that a cache miss costs the same in a file of any size.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
         if (space == KeySpace.RECORDS || space == KeySpace.WRITE_IDS) {
             table.setFilterPolicy(bloom);
         }
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION).setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX)
                 .setWriteBufferSize(settings.writeBufferBytes() / (space == KeySpace.RECORDS ? 2 : 4));
     }
 
