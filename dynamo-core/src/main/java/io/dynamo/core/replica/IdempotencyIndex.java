@@ -1,5 +1,7 @@
 package io.dynamo.core.replica;
 
+import java.util.TreeMap;
+import java.util.Objects;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
@@ -11,7 +13,6 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,22 @@ final class IdempotencyIndex {
     // already.
     private final Map<WriteId, WriteIdEntry> uncommitted = new LinkedHashMap<>();
     private final ReplacedWrites replaced = new ReplacedWrites();
-    // Partitions that may contain write ids.
-    private final BitSet partitions = new BitSet();
+    // For each partition that may contain write ids, the times that they may have.
+    private final Map<Integer, Span> spans = new TreeMap<>();
+
+    /** The times from {@code first} to {@code last}, both included, in milliseconds since 1970. */
+    private record Span(long first, long last) {
+
+        static final Span ALL = new Span(0, Long.MAX_VALUE);
+
+        boolean isEmpty() {
+            return first > last;
+        }
+
+        Span join(Span other) {
+            return new Span(Math.min(first, other.first), Math.max(last, other.last));
+        }
+    }
 
     IdempotencyIndex(StorageEngine engine) {
         this.engine = engine;
@@ -114,7 +129,7 @@ final class IdempotencyIndex {
     }
 
     void add(CommitBatch batch, StoredKey key, WriteId id, Dot dot) {
-        mayBeIn(key.partition());
+        spans.merge(key.partition(), new Span(id.epochMillis(), id.epochMillis()), Span::join);
         WriteIdEntry entry = new WriteIdEntry(dot, key.bytes());
         batch.writes.put(KeySpace.WRITE_IDS, WriteIdEntry.key(key.partition(), id), entry.encode());
         batch.ids.add(new CommitBatch.Remembered(id, entry));
@@ -122,27 +137,42 @@ final class IdempotencyIndex {
     }
 
     void mayBeIn(int partition) {
-        partitions.set(partition);
+        spans.put(partition, Span.ALL);
     }
 
     boolean isEmpty() {
-        return partitions.isEmpty();
+        return spans.isEmpty();
     }
 
-    /** Deletes the ids of writes before a time, and after another. */
+    /**
+     * Deletes the ids of writes before a time, and after another. Only times that may have ids are deleted, and each of
+     * them once: the cost of a read in RocksDB grows with the square of the number of overlapping range deletions.
+     */
     void forget(CommitBatch batch, long before, long after) {
-        for (int partition = partitions.nextSetBit(0);
-                partition >= 0;
-                partition = partitions.nextSetBit(partition + 1)) {
-            batch.writes.deleteRange(
-                    KeySpace.WRITE_IDS,
-                    WriteIdEntry.key(partition, new WriteId(0, 0)),
-                    WriteIdEntry.key(partition, new WriteId(Math.max(0, before), 0)));
-            batch.writes.deleteRange(
-                    KeySpace.WRITE_IDS,
-                    WriteIdEntry.key(partition, new WriteId(after, 0)),
-                    WriteIdEntry.key(partition, new WriteId(Long.MAX_VALUE, -1)));
+        for (int partition : List.copyOf(spans.keySet())) {
+            Span span = Objects.requireNonNull(spans.remove(partition));
+            delete(batch, partition, new Span(span.first(), Math.min(span.last(), before - 1)));
+            delete(batch, partition, new Span(Math.max(span.first(), after + 1), span.last()));
+            Span kept = new Span(Math.max(span.first(), before), Math.min(span.last(), after));
+            if (!kept.isEmpty()) {
+                spans.put(partition, kept);
+            }
         }
+    }
+
+    private void delete(CommitBatch batch, int partition, Span span) {
+        if (span.isEmpty()) {
+            return;
+        }
+        batch.writes.deleteRange(
+                KeySpace.WRITE_IDS,
+                WriteIdEntry.key(partition, new WriteId(span.first(), 0)),
+                StoredKey.after(WriteIdEntry.key(partition, new WriteId(span.last(), -1))));
+        batch.follow(hasFailed -> {
+            if (hasFailed) {
+                spans.merge(partition, span, Span::join);
+            }
+        });
     }
 
     void finished(CommitBatch batch) {

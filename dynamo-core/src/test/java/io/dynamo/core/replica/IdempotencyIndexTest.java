@@ -1,5 +1,11 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.spi.WriteBatch;
+import io.dynamo.spi.StorageException;
+import java.util.stream.LongStream;
+import java.util.List;
+import java.util.Arrays;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.WriteId;
@@ -13,7 +19,7 @@ import io.dynamo.spi.PluginConfig;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A repeat of a write comes too late once the first attempt was replaced (traps T31). */
+/** Tests when a repeat of a write comes too late (traps T31), and how ids are deleted. */
 class IdempotencyIndexTest {
 
     private static final StoredKey KEY = StoredKey.of("carts", new byte[] {1}, 1);
@@ -47,5 +53,59 @@ class IdempotencyIndexTest {
                 .isFalse();
         index.replaced(first, successor);
         assertThat(index.isReplaced(KEY, first, ID)).isFalse();
+    }
+
+    @Test
+    void forget_onAQuietNode_deletesEachIdOnce() {
+        remember(1_500);
+        remember(3_500);
+        remember(1_000_000);
+
+        List<WriteBatch.Change> ranges = new ArrayList<>();
+        for (long now = 0; now < 100_000; now += 1_000) {
+            ranges.addAll(forget(now - 2_000, now + 4_000).writes.changes());
+        }
+
+        assertThat(ranges).hasSizeLessThan(6);
+        for (long millis : new long[] {1_500, 3_500, 1_000_000}) {
+            assertThat(ranges).filteredOn(range -> covers(range, millis)).hasSize(1);
+        }
+        assertThat(index.isEmpty()).isTrue();
+    }
+
+    @Test
+    void forget_afterAStart_keepsExactlyTheWindow() {
+        index.mayBeIn(KEY.partition());
+
+        List<WriteBatch.Change> ranges = forget(10, 20).writes.changes();
+
+        assertThat(LongStream.of(0, 9, 10, 20, 21, Long.MAX_VALUE)
+                        .filter(millis -> ranges.stream().noneMatch(range -> covers(range, millis))))
+                .containsExactly(10L, 20L);
+    }
+
+    @Test
+    void forget_afterItsCommitFailed_deletesAgain() {
+        remember(5);
+        CommitBatch failed = forget(10, 20);
+        failed.end(new StorageException("the disk is full", null));
+        failed.notifyFollowers();
+
+        assertThat(forget(10, 20).writes.changes()).anyMatch(range -> covers(range, 5));
+    }
+
+    private void remember(long millis) {
+        index.add(new CommitBatch(), KEY, new WriteId(millis, -1), Dot.ofRepeat(ID));
+    }
+
+    private CommitBatch forget(long before, long after) {
+        CommitBatch batch = new CommitBatch();
+        index.forget(batch, before, after);
+        return batch;
+    }
+
+    private static boolean covers(WriteBatch.Change range, long millis) {
+        byte[] key = WriteIdEntry.key(KEY.partition(), new WriteId(millis, -1));
+        return Arrays.compareUnsigned(range.key(), key) <= 0 && Arrays.compareUnsigned(key, range.end()) < 0;
     }
 }
