@@ -94,7 +94,7 @@ public record NodeSettings(
      * @param contextBytesMax the longest context token
      * @param inFlightMax the maximum number of concurrent operations on a node
      * @param laneQueueMax the maximum number of queued tasks of a lane before it refuses requests from other nodes
-     * @param cacheBytesMax the memory for decoded records
+     * @param cacheBytesMax the memory for records
      * @param backgroundLatencyMax the 99th percentile of request latency above which background work slows down
      * @param backgroundBytesMax the memory for records that wait in background work
      */

@@ -210,7 +210,7 @@ final class Schema {
             "cache.bytes",
             SettingType.bytes("0B", "1024GiB"),
             "64MiB",
-            "Memory for the cache of decoded records; 0 disables it.");
+            "Memory for the cache of records; 0 disables it.");
 
     static final SettingDefinition<Long> HINTS_BYTES = SettingDefinition.computed(
             "hints.bytes",

@@ -3,8 +3,6 @@ package io.dynamo.core.replica;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.versioning.Slice;
-import io.dynamo.core.versioning.Version;
 import io.dynamo.spi.StorageEngine;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,13 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches decoded records that are durable in the storage engine. Only requests add records; commits update those in the
+ * Caches records that are durable in the storage engine. Only requests add records; commits update those in the
  * cache. Records received from other nodes are not added: they would displace records that clients read.
  */
 public interface RecordCache {
-
-    /** Memory that a value may keep alive without being counted: the rest of its record or message. */
-    int LITTLE = 1_024;
 
     @Nullable
     StoredRecord get(StoredKey key);
@@ -93,25 +88,26 @@ public interface RecordCache {
     /** Returns the cache for production: it keeps the records that are read often. */
     static RecordCache caffeine(long bytesMax) {
         // Maintenance runs on the caller: the cache has no thread of its own.
-        Cache<StoredKey, StoredRecord> cache = Caffeine.newBuilder()
+        Cache<StoredKey, PackedRecord> cache = Caffeine.newBuilder()
                 .maximumWeight(bytesMax)
-                .weigher(RecordCache::bytes)
+                .weigher(PackedRecord::bytes)
                 .executor(Runnable::run)
                 .build();
         return new RecordCache() {
             @Override
             public @Nullable StoredRecord get(StoredKey key) {
-                return cache.getIfPresent(key);
+                PackedRecord packed = cache.getIfPresent(key);
+                return packed == null ? null : packed.unpack();
             }
 
             @Override
             public void put(StoredKey key, StoredRecord record) {
-                cache.put(key, record);
+                cache.put(key, PackedRecord.of(record));
             }
 
             @Override
             public void replace(StoredKey key, StoredRecord record) {
-                var unused = cache.asMap().replace(key, record);
+                var unused = cache.asMap().computeIfPresent(key, (same, before) -> PackedRecord.of(record));
             }
 
             @Override
@@ -128,23 +124,25 @@ public interface RecordCache {
 
     /** Returns the cache for simulations, which have one thread and must be deterministic. */
     static RecordCache leastRecentlyUsed(long bytesMax) {
-        Map<StoredKey, StoredRecord> entries = new LinkedHashMap<>(16, 0.75f, true);
+        Map<StoredKey, PackedRecord> entries = new LinkedHashMap<>(16, 0.75f, true);
         return new RecordCache() {
             private long bytes;
 
             @Override
             public @Nullable StoredRecord get(StoredKey key) {
-                return entries.get(key);
+                PackedRecord packed = entries.get(key);
+                return packed == null ? null : packed.unpack();
             }
 
             @Override
             public void put(StoredKey key, StoredRecord record) {
-                StoredRecord before = entries.put(key, record);
-                bytes += bytes(key, record) - (before == null ? 0 : bytes(key, before));
+                PackedRecord packed = PackedRecord.of(record);
+                PackedRecord before = entries.put(key, packed);
+                bytes += PackedRecord.bytes(key, packed) - (before == null ? 0 : PackedRecord.bytes(key, before));
                 var oldest = entries.entrySet().iterator();
                 while (bytes > bytesMax && oldest.hasNext()) {
-                    Map.Entry<StoredKey, StoredRecord> dropped = oldest.next();
-                    bytes -= bytes(dropped.getKey(), dropped.getValue());
+                    Map.Entry<StoredKey, PackedRecord> dropped = oldest.next();
+                    bytes -= PackedRecord.bytes(dropped.getKey(), dropped.getValue());
                     oldest.remove();
                 }
             }
@@ -158,8 +156,8 @@ public interface RecordCache {
 
             @Override
             public void remove(StoredKey key) {
-                StoredRecord before = entries.remove(key);
-                bytes -= before == null ? 0 : bytes(key, before);
+                PackedRecord before = entries.remove(key);
+                bytes -= before == null ? 0 : PackedRecord.bytes(key, before);
             }
 
             @Override
@@ -168,17 +166,5 @@ public interface RecordCache {
                 bytes = 0;
             }
         };
-    }
-
-    private static int bytes(StoredKey key, StoredRecord record) {
-        long bytes = 200L + key.bytes().length;
-        for (Version version : record.set().versions()) {
-            // Twice: the value, and its encoded form, which the version set may keep.
-            bytes += 100 + 2L * version.valueBytes();
-            // A version may keep alive the whole record that it arrived in.
-            Slice content = version.content();
-            bytes += content == null ? 0 : Math.max(0, content.array().length - content.length() - LITTLE);
-        }
-        return (int) Math.min(Integer.MAX_VALUE, bytes);
     }
 }

@@ -1,0 +1,38 @@
+package io.dynamo.core.replica;
+
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.Actor;
+import io.dynamo.core.versioning.VersionSetCodec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record as the cache holds it. The versions are encoded in an array of their own, so that the size is known, and no
+ * message stays alive that they arrived in.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record PackedRecord(byte[] set, @Nullable Actor own, Hint hint) {
+
+    /** The objects of one entry of the cache, of its key and of this record, without the content of their arrays. */
+    private static final int OBJECTS_BYTES = 320;
+    /** A list of targets, or one target in it. */
+    private static final int HINT_PART_BYTES = 64;
+
+    static PackedRecord of(StoredRecord record) {
+        return new PackedRecord(record.set().encoded(), record.own(), record.hint());
+    }
+
+    /** Decodes the record. Its values are not copied. */
+    StoredRecord unpack() {
+        return new StoredRecord(VersionSetCodec.decode(set), own, hint);
+    }
+
+    /** Returns the heap that a record takes in the cache. */
+    static int bytes(StoredKey key, PackedRecord record) {
+        int targets = record.hint.targets().size();
+        return OBJECTS_BYTES
+                + key.bytes().length
+                + key.store().length()
+                + record.set.length
+                + (targets == 0 ? 0 : HINT_PART_BYTES * (1 + targets));
+    }
+}
