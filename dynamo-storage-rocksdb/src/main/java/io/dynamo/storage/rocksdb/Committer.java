@@ -45,6 +45,7 @@ final class Committer implements Runnable {
     private final RocksDbSettings settings;
     private final NativeDatabase database;
     private final SequenceFile sequences;
+    private final Reclaimer reclaimer;
     // Bounded by submit. Requests to sync or stop are accepted even if it is full.
     private final LinkedBlockingQueue<Pending> queue = new LinkedBlockingQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -76,7 +77,13 @@ final class Committer implements Runnable {
      */
     record LogEnd(long recovered, long synced) {}
 
-    Committer(RocksDbSettings settings, NativeDatabase database, SequenceFile sequences, LogEnd end) {
+    Committer(
+            RocksDbSettings settings,
+            NativeDatabase database,
+            SequenceFile sequences,
+            Reclaimer reclaimer,
+            LogEnd end) {
+        this.reclaimer = reclaimer;
         this.settings = settings;
         this.path = settings.path();
         this.database = database;
@@ -295,6 +302,7 @@ final class Committer implements Runnable {
         } else if (Arrays.compareUnsigned(change.key(), end) < 0) {
             // RocksDB would fail the whole group because of a reversed range.
             merged.deleteRange(handle, change.key(), end);
+            reclaimer.deleting(change.space(), change.key(), end);
         }
     }
 

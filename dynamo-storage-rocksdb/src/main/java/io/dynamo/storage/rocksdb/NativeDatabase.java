@@ -1,6 +1,5 @@
 package io.dynamo.storage.rocksdb;
 
-import org.rocksdb.IndexType;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.storage.rocksdb.SequenceFile.Reading;
@@ -27,6 +26,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.ReadOptions;
@@ -188,7 +188,8 @@ final class NativeDatabase {
         }
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
-                .setCompressionType(CompressionType.LZ4_COMPRESSION).setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX)
                 .setWriteBufferSize(settings.writeBufferBytes() / (space == KeySpace.RECORDS ? 2 : 4));
     }
 

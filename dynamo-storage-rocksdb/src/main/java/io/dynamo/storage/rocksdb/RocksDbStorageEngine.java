@@ -39,6 +39,7 @@ final class RocksDbStorageEngine implements StorageEngine {
     private final SequenceFile sequences;
     private final Committer committer;
     private final Scrubber scrubber;
+    private final Reclaimer reclaimer;
     private final String detectedRollback;
     private final long sequenceBase;
     private final NativeCallGuard nativeCallGuard = new NativeCallGuard();
@@ -51,6 +52,7 @@ final class RocksDbStorageEngine implements StorageEngine {
             NativeDatabase database,
             SequenceFile sequences,
             Committer committer,
+            Reclaimer reclaimer,
             String detectedRollback)
             throws RocksDBException {
         this.sequenceBase = database.sequenceBase();
@@ -60,6 +62,7 @@ final class RocksDbStorageEngine implements StorageEngine {
         this.database = database;
         this.sequences = sequences;
         this.committer = committer;
+        this.reclaimer = reclaimer;
     }
 
     /**
@@ -82,11 +85,14 @@ final class RocksDbStorageEngine implements StorageEngine {
             long recovered = database.db().getLatestSequenceNumber();
             String rollback = RollbackCheck.afterOpen(settings, reading, recovered);
             SequenceFile sequences = SequenceFile.open(settings.sequenceFile(), reading);
-            Committer committer =
-                    new Committer(settings, database, sequences, new Committer.LogEnd(recovered, reading.synced()));
-            RocksDbStorageEngine engine = new RocksDbStorageEngine(settings, database, sequences, committer, rollback);
+            Reclaimer reclaimer = new Reclaimer(database, settings.path());
+            Committer committer = new Committer(
+                    settings, database, sequences, reclaimer, new Committer.LogEnd(recovered, reading.synced()));
+            RocksDbStorageEngine engine =
+                    new RocksDbStorageEngine(settings, database, sequences, committer, reclaimer, rollback);
             committer.start();
             engine.scrubber.start();
+            reclaimer.start();
             return engine;
         } catch (IOException | RocksDBException | RuntimeException e) {
             StorageException failure =
@@ -237,8 +243,14 @@ final class RocksDbStorageEngine implements StorageEngine {
         figures.put("commit.groups", committer.groups());
         figures.put("commit.batches", committer.batches());
         figures.put("commit.queued.bytes", committer.queuedBytes());
+        figures.put("reclaim.compactions", reclaimer.compactions());
+        figures.put("reclaim.failures", reclaimer.failures());
         figures.put("failed", committer.hasFailed() ? 1L : 0L);
         return figures;
+    }
+
+    Reclaimer reclaimer() {
+        return reclaimer;
     }
 
     @Override
@@ -254,11 +266,12 @@ final class RocksDbStorageEngine implements StorageEngine {
         }
     }
 
-    /** Closes in this order: wait for running calls, commit the queue, release scans, sync, release native objects. */
+    /** Closes in this order: wait for running calls, stop the threads, release scans, sync, release native objects. */
     private void closeOnce() {
         nativeCallGuard.close();
         scrubber.stop();
         committer.stop();
+        reclaimer.stop();
         List.copyOf(scans).forEach(RocksDbScan::release);
         @Nullable Exception failure = null;
         for (Step step : List.<Step>of(committer::syncAll, sequences::close, database::close)) {

@@ -1,19 +1,20 @@
 package io.dynamo.storage.rocksdb;
 
+import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.spi.KeySpace;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.Random;
-import java.nio.file.Path;
-import io.dynamo.spi.KeySpace;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import static io.dynamo.storage.rocksdb.Engines.bytes;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.PerfContext;
-import org.rocksdb.ColumnFamilyHandle;
 
 /** Tests that the work of a read grows neither with the number of keys nor with the age of the database. */
 class ReadCostIT {
@@ -72,7 +73,8 @@ class ReadCostIT {
             db.deleteRange(records, bytes("a"), bytes("b" + i));
         }
 
-        assertThat(db.getLongProperty(records, "rocksdb.num-entries-active-mem-table")).isLessThan(1_000);
+        assertThat(db.getLongProperty(records, "rocksdb.num-entries-active-mem-table"))
+                .isLessThan(1_000);
     }
 
     private static byte[] key(int i) {

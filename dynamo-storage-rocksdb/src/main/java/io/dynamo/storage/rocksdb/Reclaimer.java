@@ -1,0 +1,152 @@
+package io.dynamo.storage.rocksdb;
+
+import io.dynamo.spi.KeySpace;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
+/**
+ * Gives the disk space of deleted records and hints back. RocksDB compacts only when new data arrives, so a quiet node
+ * would keep it for ever.
+ *
+ * <p>A round compacts the database if a quarter of it is estimated to be deleted. The estimate misses a few large
+ * values among many small ones, and ranges that were deleted before a restart. So it rises with each round in which any
+ * deletion waits.
+ */
+final class Reclaimer {
+
+    private static final long ROUND_SECONDS = 30;
+    private static final int GARBAGE_SHARE = 4;
+    /** Causes at most 100 KB of compaction a second. */
+    private static final long RISE_BYTES = ROUND_SECONDS * 100_000 / GARBAGE_SHARE;
+    /** The other key spaces are small, or shrink with these. */
+    private static final Set<KeySpace> WATCHED = EnumSet.of(KeySpace.RECORDS, KeySpace.HINTS);
+
+    private final NativeDatabase database;
+    private final RocksDB db;
+    private final ScheduledExecutorService thread;
+    private final CompactRangeOptions options = new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+            .setCanceled(false);
+    // The estimated bytes of deleted ranges, and the rise, since the last compaction.
+    private final AtomicLong garbage = new AtomicLong();
+    private final AtomicLong compactions = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
+
+    Reclaimer(NativeDatabase database, Path path) {
+        this.database = database;
+        this.db = database.db();
+        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread created = new Thread(task, "dynamo-rocksdb-reclaimer " + path);
+            created.setDaemon(true);
+            return created;
+        });
+    }
+
+    void start() {
+        var unused = thread.scheduleWithFixedDelay(this::round, ROUND_SECONDS, ROUND_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Cancels a running compaction, and waits for its end. */
+    void stop() {
+        options.setCanceled(true);
+        thread.shutdown();
+        Uninterruptibles.await(() -> thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
+        options.close();
+    }
+
+    /** Counts a range that is about to be deleted. RocksDB counts the deletions of single keys itself. */
+    void deleting(KeySpace space, byte[] from, byte[] to) {
+        if (WATCHED.contains(space)) {
+            try (Slice start = new Slice(from);
+                    Slice limit = new Slice(to)) {
+                long[] sizes = db.getApproximateSizes(
+                        database.handle(space),
+                        List.of(new Range(start, limit)),
+                        SizeApproximationFlag.INCLUDE_FILES,
+                        SizeApproximationFlag.INCLUDE_MEMTABLES);
+                garbage.addAndGet(Math.max(1, sizes[0]));
+            }
+        }
+    }
+
+    long compactions() {
+        return compactions.get();
+    }
+
+    long failures() {
+        return failures.get();
+    }
+
+    /** Compacts the database if that is worth its cost. */
+    void round() {
+        try {
+            if (isDue()) {
+                garbage.set(0);
+                compact();
+                compactions.incrementAndGet();
+            }
+        } catch (RocksDBException e) {
+            // A damaged file or a full disk also stops RocksDB's writes, and the next commit reports the cause.
+            failures.incrementAndGet();
+        }
+    }
+
+    private boolean isDue() throws RocksDBException {
+        long bytes = 0;
+        double deleted = 0;
+        for (KeySpace space : WATCHED) {
+            ColumnFamilyHandle family = database.handle(space);
+            long size = db.getLongProperty(family, "rocksdb.live-sst-files-size")
+                    + db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+            bytes += size;
+            deleted += size * deletedShare(space);
+        }
+        boolean isWaiting = deleted > 0 || garbage.get() > 0;
+        return isWaiting && (deleted + garbage.addAndGet(RISE_BYTES)) * GARBAGE_SHARE >= bytes;
+    }
+
+    /** Returns the share of the entries that are deletions, or are hidden by one. */
+    private double deletedShare(KeySpace space) throws RocksDBException {
+        ColumnFamilyHandle family = database.handle(space);
+        long entries = db.getLongProperty(family, "rocksdb.num-entries-active-mem-table");
+        long deletions = db.getLongProperty(family, "rocksdb.num-deletes-active-mem-table");
+        for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+            if (Arrays.equals(file.columnFamilyName(), family.getName())) {
+                entries += file.numEntries();
+                deletions += file.numDeletions();
+            }
+        }
+        return Math.min(1, 2.0 * deletions / Math.max(1, entries));
+    }
+
+    private void compact() throws RocksDBException {
+        List<ColumnFamilyHandle> families =
+                Stream.of(KeySpace.values()).map(database::handle).toList();
+        // A log file is deleted only when all key spaces have flushed their part of it.
+        try (FlushOptions flush = new FlushOptions()) {
+            db.flush(flush, families);
+        }
+        for (ColumnFamilyHandle family : families) {
+            db.compactRange(family, null, null, options);
+        }
+    }
+}

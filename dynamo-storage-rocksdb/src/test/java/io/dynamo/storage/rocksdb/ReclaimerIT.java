@@ -1,0 +1,122 @@
+package io.dynamo.storage.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that deleted data gives its disk space back without further writes. */
+class ReclaimerIT {
+
+    private static final int KEYS = 1_600;
+    private static final int VALUE_BYTES = 10_000;
+    private static final long ALL_BYTES = (long) KEYS * VALUE_BYTES;
+
+    @TempDir
+    private Path directory;
+
+    private RocksDbStorageEngine engine;
+
+    @BeforeEach
+    void fill() {
+        open();
+        WriteBatch batch = new WriteBatch().put(KeySpace.META, key(0), key(0));
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < KEYS; i++) {
+            byte[] value = new byte[VALUE_BYTES];
+            random.nextBytes(value);
+            batch.put(KeySpace.RECORDS, key(i), value);
+        }
+        write(batch);
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    @Test
+    void range_ofHalfTheData_isReclaimedInOneRound() throws IOException {
+        restart();
+        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(KEYS / 2)));
+
+        assertThat(compactionsAfter(1)).isOne();
+        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+        assertThat(compactionsAfter(100)).as("nothing more is deleted").isOne();
+    }
+
+    @Test
+    void singleKeys_thatAreStillInTheLog_areReclaimedInOneRound() throws IOException {
+        WriteBatch batch = new WriteBatch();
+        IntStream.range(0, KEYS / 2).forEach(i -> batch.delete(KeySpace.RECORDS, key(2 * i)));
+        write(batch);
+
+        assertThat(compactionsAfter(1)).isOne();
+        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+    }
+
+    @Test
+    @Tag("deep")
+    void range_deletedBeforeARestart_isReclaimedLater() throws IOException {
+        restart();
+        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(KEYS / 2)));
+        restart();
+
+        compactionsAfter(6);
+
+        assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
+    }
+
+    @Test
+    @Tag("deep")
+    void oneKey_amongMany_waitsForSomeRounds() {
+        restart();
+        write(new WriteBatch().delete(KeySpace.RECORDS, key(0)));
+
+        assertThat(compactionsAfter(4)).isZero();
+        assertThat(compactionsAfter(100)).isOne();
+    }
+
+    private void open() {
+        engine = (RocksDbStorageEngine) Engines.open(directory);
+    }
+
+    /** Moves the data from the log to table files. */
+    private void restart() {
+        close();
+        open();
+    }
+
+    private void write(WriteBatch batch) {
+        Engines.write(engine, batch, Durability.BUFFERED);
+    }
+
+    private long compactionsAfter(int rounds) {
+        for (int i = 0; i < rounds; i++) {
+            engine.reclaimer().round();
+        }
+        assertThat(engine.reclaimer().failures()).isZero();
+        return engine.reclaimer().compactions();
+    }
+
+    private long diskBytes() throws IOException {
+        return Engines.files(directory, "").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+    }
+
+    private static byte[] key(int i) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+    }
+}
