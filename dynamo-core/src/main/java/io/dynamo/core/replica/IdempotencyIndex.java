@@ -73,9 +73,14 @@ final class IdempotencyIndex {
         return known;
     }
 
-    /** Remembers the versions that a change of a record has replaced. */
-    void replaced(VersionSet before, VersionSet after) {
+    /** Remembers the versions that a change of a record has replaced, unless its batch fails. */
+    void replaced(CommitBatch batch, VersionSet before, VersionSet after) {
         replaced.add(before, after);
+        batch.follow(hasFailed -> {
+            if (hasFailed) {
+                replaced.remove(before, after);
+            }
+        });
     }
 
     /** Returns the dot under which a record has seen a write, live or replaced; null if that is not known. */
@@ -176,10 +181,6 @@ final class IdempotencyIndex {
     }
 
     void finished(CommitBatch batch) {
-        if (batch.failure() != null) {
-            // Versions may be live again that this batch had replaced.
-            replaced.clear();
-        }
         for (CommitBatch.Remembered remembered : batch.ids) {
             if (uncommitted.get(remembered.id()) == remembered.entry()) {
                 uncommitted.remove(remembered.id());

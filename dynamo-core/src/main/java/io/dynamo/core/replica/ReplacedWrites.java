@@ -50,8 +50,15 @@ final class ReplacedWrites {
         entries[at + 5] = dot.counter();
     }
 
-    void clear() {
-        Arrays.fill(pages, null);
+    /** Takes back {@link #add}, because the change was not committed. */
+    void remove(VersionSet before, VersionSet after) {
+        for (Version version : before.versions()) {
+            WriteId id = version.writeId();
+            long[] entries = pages[page(id)];
+            if (entries != null && after.isReplaced(version.dot()) && find(id) != null) {
+                Arrays.fill(entries, place(id), place(id) + WIDTH, 0);
+            }
+        }
     }
 
     /** Returns the dot of a replaced version; null if its write is not remembered. */

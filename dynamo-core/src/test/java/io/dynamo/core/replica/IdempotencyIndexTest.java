@@ -38,7 +38,7 @@ class IdempotencyIndexTest {
 
     @Test
     void repeat_whoseFirstAttemptWasReplaced_isReplaced() {
-        index.replaced(first, successor);
+        index.replaced(new CommitBatch(), first, successor);
         assertThat(index.isReplaced(KEY, successor, ID)).isTrue();
         VersionSet merged = successor.merge(repeat.replacingRepeats(id -> index.isReplaced(KEY, successor, id)));
         assertThat(merged.versions()).isEqualTo(successor.versions());
@@ -51,8 +51,20 @@ class IdempotencyIndexTest {
         assertThat(index.isReplaced(KEY, successor, ID))
                 .as("nobody knows the write")
                 .isFalse();
-        index.replaced(first, successor);
+        index.replaced(new CommitBatch(), first, successor);
         assertThat(index.isReplaced(KEY, first, ID)).isFalse();
+    }
+
+    @Test
+    void failedCommit_forgetsOnlyWhatItReplaced() {
+        CommitBatch failed = new CommitBatch();
+        index.replaced(new CommitBatch(), first, successor);
+        index.replaced(failed, successor, write(successor, new Dot(new Actor(3, 3, 3), 1), new WriteId(7, 7)));
+
+        fail(failed);
+
+        assertThat(index.isReplaced(KEY, successor, ID)).isTrue();
+        assertThat(index.find(KEY, new WriteId(6, 6))).isNull();
     }
 
     @Test
@@ -87,11 +99,15 @@ class IdempotencyIndexTest {
     @Test
     void forget_afterItsCommitFailed_deletesAgain() {
         remember(5);
-        CommitBatch failed = forget(10, 20);
-        failed.end(new StorageException("the disk is full", null));
-        failed.notifyFollowers();
+        fail(forget(10, 20));
 
         assertThat(forget(10, 20).writes.changes()).anyMatch(range -> covers(range, 5));
+    }
+
+    private void fail(CommitBatch batch) {
+        batch.end(new StorageException("the disk is full", null));
+        index.finished(batch);
+        batch.notifyFollowers();
     }
 
     private void remember(long millis) {
