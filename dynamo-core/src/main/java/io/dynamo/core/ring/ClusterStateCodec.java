@@ -124,7 +124,7 @@ public final class ClusterStateCodec {
                         STANDINGS.get(in.readByte()),
                         in.readInt()));
             }
-            int partitions = atMost(in.readInt(), PARTITIONS_MAX);
+            int partitions = atMost(in.readInt(), Math.min(PARTITIONS_MAX, in.available() / Short.BYTES));
             Placement owners = read(in, members, partitions);
             if (owners == null) {
                 throw new IllegalArgumentException("no owners");
