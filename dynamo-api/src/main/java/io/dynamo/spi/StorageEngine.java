@@ -81,6 +81,15 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
+     * Explains {@link #isFull} to the caller of a refused write.
+     *
+     * @return what takes the space, and what to do
+     */
+    default String whyFull() {
+        return "delete something, or raise its limit";
+    }
+
+    /**
      * Returns a sequence number of the durable data. It grows with each write and never falls, not even across
      * restarts. The other members remember it and so notice when an older copy of the data directory is restored.
      *

@@ -164,7 +164,8 @@ final class MembershipCodec {
                 .setWorking(handshake.background().isWorking())
                 .setCatchingUp(handshake.isCatchingUp())
                 .setClusterState(handshake.clusterState())
-                .setCopying(handshake.copying());
+                .setCopying(handshake.copying())
+                .setWallMillis(handshake.wallMillis());
         Address address = handshake.address();
         if (address != null) {
             out.setHost(address.host()).setPort(address.port());
@@ -193,6 +194,7 @@ final class MembershipCodec {
                 in.getCatchingUp(),
                 in.getClusterState(),
                 in.getCopying(),
+                in.getWallMillis(),
                 in.getHost().isEmpty() ? null : new Address(in.getHost(), in.getPort()));
     }
 

@@ -120,18 +120,18 @@ final class Schema {
     static final SettingDefinition<Duration> SESSION_LIFETIME = SettingDefinition.of(
             "session.lifetime",
             SettingType.duration("1m", "30d"),
-            "1h",
-            "How long a session guarantees to read its own writes, counted from its newest write.");
+            "1m",
+            "How long a session guarantees to read its own writes, counted from its newest write. Tombstones are kept for at least this time.");
     static final SettingDefinition<Duration> MESSAGE_LIFETIME = SettingDefinition.of(
             "message.lifetime",
             SettingType.duration("5s", "1d"),
-            "60s",
+            "20s",
             "Maximum age of a message between nodes; older ones are dropped. Tombstones are kept for at "
                     + "least this time. The same on all nodes.");
     static final SettingDefinition<Duration> CLOCK_SKEW_MAX = SettingDefinition.of(
             "clock.skew-max",
             SettingType.duration("1ms", "1d"),
-            "60s",
+            "30s",
             "How much the wall clocks of members may differ. A timestamp further ahead comes from a wrong clock, and"
                     + " wins over no later write; a write id further ahead is refused.");
 
@@ -269,10 +269,10 @@ final class Schema {
     static final SettingDefinition<Optional<Duration>> PURGE_INTERVAL = SettingDefinition.of(
             "tombstones.purge-interval",
             SettingType.durationOrOff("1s", "1d"),
-            "60s",
+            "5s",
             "Interval between searches for tombstones that can be purged. A tombstone is purged when all its "
                     + "replicas have it and no member has an older version, so a member that is down delays purging. "
-                    + "Requires anti-entropy.");
+                    + "Requires anti-entropy. If it is off, expired values keep their room, too.");
     static final SettingDefinition<Optional<Integer>> PRUNE_THRESHOLD = SettingDefinition.of(
             "version-vector.prune-threshold",
             SettingType.numberOrOff(1, 1_000),

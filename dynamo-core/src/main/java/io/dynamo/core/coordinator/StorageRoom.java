@@ -34,7 +34,7 @@ final class StorageRoom {
     static void require(StorageEngine engine, Replica replica, StorePolicy store, StoredKey key, WriteCommand command) {
         if (engine.isFull() && grows(replica, store, key, command)) {
             throw new StorageFailedException(
-                    "put " + key + ": the storage of this node is full; delete something, or raise its limit", null);
+                    "put " + key + ": the storage of this node is full; " + engine.whyFull(), null);
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *
  * @param voted the number of the last round that this node has answered
  * @param untilMillis the time before which all records purged by that round were written
- * @param ordered the number of the last round whose commit this node has carried out
+ * @param ordered the highest number of a round whose commit this node has carried out
  */
 public record PurgeProgress(int partition, long voted, long untilMillis, long ordered) {
 

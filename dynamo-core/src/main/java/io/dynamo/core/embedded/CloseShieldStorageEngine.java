@@ -61,6 +61,11 @@ final class CloseShieldStorageEngine implements StorageEngine {
     }
 
     @Override
+    public String whyFull() {
+        return engine.whyFull();
+    }
+
+    @Override
     public boolean isInMemory() {
         return engine.isInMemory();
     }

@@ -1,6 +1,7 @@
 package io.dynamo.core.link;
 
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What a member reported in its last heartbeat.
@@ -8,14 +9,30 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
  * @param nanos when it arrived; 0 if there was none
  * @param copying the number of partitions that the member still has to copy
  * @param clusterState the number of the member's cluster state
+ * @param wallMillis the time on the member's wall clock
  */
 record LastHeartbeat(
-        long nanos, Handshake.Background background, boolean isCatchingUp, int copying, long clusterState) {
+        long nanos,
+        Handshake.Background background,
+        boolean isCatchingUp,
+        int copying,
+        long clusterState,
+        long wallMillis) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, 0, 0);
+    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, 0, 0, 0);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
-                nanos, heartbeat.background(), heartbeat.isCatchingUp(), heartbeat.copying(), heartbeat.clusterState());
+                nanos,
+                heartbeat.background(),
+                heartbeat.isCatchingUp(),
+                heartbeat.copying(),
+                heartbeat.clusterState(),
+                heartbeat.wallMillis());
+    }
+
+    /** Errs on the early side: the member's clock may run 0.2 % slower than this one. */
+    long wallMillisAt(long nowNanos) {
+        return wallMillis == 0 ? 0 : wallMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos) * 998 / 1_000;
     }
 }

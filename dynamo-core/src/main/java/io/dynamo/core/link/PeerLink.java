@@ -375,6 +375,11 @@ public final class PeerLink implements Peer {
         return isLinked() ? last.copying() : 0;
     }
 
+    @Override
+    public long wallMillis(long nowNanos) {
+        return last.wallMillisAt(nowNanos);
+    }
+
     /**
      * Returns whether the purge progress was compared with this session; confined to the control lane, as are the
      * following methods.

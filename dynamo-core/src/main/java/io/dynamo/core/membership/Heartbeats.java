@@ -80,6 +80,7 @@ final class Heartbeats {
                 !to.isLinked() || isCatchingUp.getAsBoolean(),
                 stateNumber,
                 services.recovery().count(services.partitions()),
+                services.runtime().wallMillis(),
                 stateNumber == 0 ? null : states.ownAddress());
     }
 

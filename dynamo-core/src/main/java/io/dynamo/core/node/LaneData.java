@@ -5,6 +5,7 @@ import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.handoff.PendingHandoffs;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.tombstone.ExpiringValues;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 
@@ -14,14 +15,20 @@ import io.dynamo.core.tombstone.Tombstones;
  * @param handoffs the hints and missed writes
  * @param tombstones the deleted records that wait for their removal
  */
-public record LaneData(Replica replica, PendingHandoffs handoffs, PartitionTrees trees, Tombstones tombstones) {
+public record LaneData(
+        Replica replica,
+        PendingHandoffs handoffs,
+        PartitionTrees trees,
+        Tombstones tombstones,
+        ExpiringValues expiring) {
 
     /** Adds to a lane's replica the parts that take part in its commits. */
     public static LaneData of(NodeServices node, Replica replica, HintQuota hints, PurgePolicy policy) {
         PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
         PartitionTrees trees = new PartitionTrees(node.engine(), replica::isStaged);
         Tombstones tombstones = new Tombstones(replica, node, policy);
-        replica.join(tombstones, handoffs, tombstones, trees);
-        return new LaneData(replica, handoffs, trees, tombstones);
+        ExpiringValues expiring = new ExpiringValues(replica, node.engine(), policy);
+        replica.join(tombstones, handoffs, tombstones, expiring, trees);
+        return new LaneData(replica, handoffs, trees, tombstones, expiring);
     }
 }

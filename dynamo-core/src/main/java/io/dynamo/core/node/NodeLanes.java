@@ -127,6 +127,7 @@ final class NodeLanes implements Lanes {
         PurgeLane purge = new PurgeLane(
                 services,
                 data.tombstones(),
+                data.expiring(),
                 List.of(
                         requests::mayHold,
                         (key, beforeNanos) -> handoff.mayHold(key),

@@ -28,8 +28,8 @@ final class StorePolicies {
 
     /**
      * Returns how old a tombstone must be before it is purged, and how long an incarnation must have ended before its
-     * entries are pruned. By then no frame, no session and no retried write may refer to older versions, even if clocks
-     * differ.
+     * entries are pruned. By then no frame, no session and no retried write may refer to older versions. The id of a write may
+     * be ahead of its timestamp by {@code clock.skew-max}.
      */
     PurgePolicy purgePolicy() {
         NodeSettings.Requests requests = settings.requests();
@@ -37,9 +37,9 @@ final class StorePolicies {
                 Math.max(
                         requests.messageLifetime().toMillis(),
                         requests.sessionLifetime().toMillis()),
-                2 * requests.idTtl().toMillis());
+                2 * requests.idTtl().toMillis() + requests.clockSkewMax().toMillis());
         return new PurgePolicy(
-                millis + requests.clockSkewMax().toMillis(),
+                millis,
                 PurgeLane.everyNanos(settings.antiEntropy()) > 0,
                 settings.antiEntropy().purgeEntries().orElse(0),
                 store -> policy(store).lastWriteOnly());

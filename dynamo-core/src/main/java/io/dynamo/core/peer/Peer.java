@@ -120,6 +120,15 @@ public interface Peer {
     }
 
     /**
+     * Estimates the time on the peer's wall clock, from its last heartbeat and the time that has passed since.
+     *
+     * @return 0 if there was no heartbeat
+     */
+    default long wallMillis(long nowNanos) {
+        return 0;
+    }
+
+    /**
      * Returns whether the peer was removed from the cluster, so that no node waits for it.
      *
      * @return false for this node itself

@@ -110,6 +110,12 @@ public final class StoredRecord {
         return new StoredRecord(rest, own != null && rest.context().highest(own) == 0 ? null : own, hint);
     }
 
+    /** Returns this record with tombstones in place of the values that have expired at a time. */
+    public StoredRecord asOf(long wallMillis) {
+        VersionSet rest = set.asOf(wallMillis);
+        return rest == set ? this : new StoredRecord(rest, own, hint);
+    }
+
     /** Returns whether a context contains later writes of an actor than this record. */
     boolean knowsMoreOf(Actor actor, CausalContext context) {
         return context.highest(actor) > set.context().highest(actor);

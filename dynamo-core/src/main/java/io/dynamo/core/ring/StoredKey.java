@@ -94,10 +94,34 @@ public final class StoredKey {
 
     /**
      * Returns the beginning of a partition's digests in {@code KeySpace.MERKLE}: the name of a store has at least one byte.
-     * Smaller keys are free for other use.
+     * Smaller keys belong to its {@link Queue}s.
      */
     public static byte[] digestsOf(int partition) {
         return new byte[] {(byte) (partition >>> 8), (byte) partition, 1};
+    }
+
+    /** The lists of records in {@code KeySpace.MERKLE} that wait for a time. */
+    public enum Queue {
+        /** Records with a value that expires. */
+        EXPIRY(0),
+        /** Records that are deleted, or have obsolete version-vector entries. */
+        PURGE(1);
+
+        private final byte mark;
+
+        Queue(int mark) {
+            this.mark = (byte) mark;
+        }
+
+        /** Returns the prefix of this queue's entries in a partition. */
+        public byte[] range(int partition) {
+            return new byte[] {(byte) (partition >>> 8), (byte) partition, 0, mark};
+        }
+
+        /** Returns whether a key of the {@code MERKLE} space is an entry of this queue. */
+        public boolean contains(byte[] key) {
+            return key.length > PARTITION_BYTES + 1 && key[PARTITION_BYTES] == 0 && key[PARTITION_BYTES + 1] == mark;
+        }
     }
 
     /** Returns the partition that a key of the engine belongs to. */

@@ -1,5 +1,6 @@
 package io.dynamo.core.storage;
 
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -40,14 +41,14 @@ final class MemoryStorageEngine implements StorageEngine {
     private static final int RESERVE_SHARE = 8;
 
     /** The estimated bytes that deleting a record adds beside its key: an entry that records when to purge it. */
-    private static final int PURGE_ENTRY_BYTES = ENTRY_OVERHEAD_BYTES + 9;
+    private static final int PURGE_ENTRY_BYTES = ENTRY_OVERHEAD_BYTES + 10;
 
     private final Map<KeySpace, PrefixTables> maps = new EnumMap<>(KeySpace.class);
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
-    private final LongAdder entries = new LongAdder();
-    private final LongAdder records = new LongAdder();
+    private final Map<KeySpace, LongAdder> entries = new EnumMap<>(KeySpace.class);
+    private final LongAdder tombstones = new LongAdder();
     // The space that deleting all records would take. It is kept free, so that a full engine can be emptied.
     private final LongAdder deleteBytes = new LongAdder();
     private volatile boolean closed;
@@ -56,6 +57,7 @@ final class MemoryStorageEngine implements StorageEngine {
         this.bytesMax = bytesMax;
         for (KeySpace space : KeySpace.values()) {
             maps.put(space, new PrefixTables());
+            entries.put(space, new LongAdder());
         }
     }
 
@@ -107,6 +109,19 @@ final class MemoryStorageEngine implements StorageEngine {
     }
 
     @Override
+    public String whyFull() {
+        long deleted = tombstones.sum();
+        long live = entries(KeySpace.RECORDS).sum() - deleted;
+        String advice = deleted > live
+                ? "wait for the purge, which needs all members (see dynamo.tombstones.blocked)"
+                : "delete something";
+        return "it holds " + live + " values, " + deleted + " tombstones of deleted or expired ones, "
+                + entries(KeySpace.HINTS).sum() + " hints and "
+                + entries(KeySpace.WRITE_IDS).sum() + " write ids: "
+                + advice + ", or raise storage.memory.max-bytes = " + bytesMax + " bytes";
+    }
+
+    @Override
     public boolean isInMemory() {
         return true;
     }
@@ -114,8 +129,9 @@ final class MemoryStorageEngine implements StorageEngine {
     @Override
     public Map<String, Long> statistics() {
         Map<String, Long> figures = new LinkedHashMap<>();
-        figures.put("entries", entries.sum());
-        figures.put("records.estimated", records.sum());
+        figures.put(
+                "entries", entries.values().stream().mapToLong(LongAdder::sum).sum());
+        figures.put("records.estimated", entries(KeySpace.RECORDS).sum());
         figures.put("bytes", bytes.get());
         figures.put("bytes.max", bytesMax);
         return figures;
@@ -127,8 +143,8 @@ final class MemoryStorageEngine implements StorageEngine {
         try {
             closed = true;
             maps.values().forEach(PrefixTables::clear);
-            entries.reset();
-            records.reset();
+            entries.values().forEach(LongAdder::reset);
+            tombstones.reset();
             deleteBytes.reset();
             bytes.set(0);
         } finally {
@@ -146,9 +162,8 @@ final class MemoryStorageEngine implements StorageEngine {
         if (added > 0 && bytes.addAndGet(added) > bytesMax && bytes.get() - released(changes) > bytesMax) {
             bytes.addAndGet(-added);
             return new StorageException(
-                    "memory engine is full: cannot add a batch of " + added + " bytes to " + bytes.get()
-                            + " bytes (storage.memory.max-bytes = " + bytesMax
-                            + " bytes); delete data or raise the limit",
+                    "memory engine is full: cannot add a batch of " + added + " bytes to " + bytes.get() + " bytes; "
+                            + whyFull(),
                     null);
         }
         for (WriteBatch.Change change : changes) {
@@ -176,11 +191,17 @@ final class MemoryStorageEngine implements StorageEngine {
     }
 
     private void count(KeySpace space, byte[] key, int more) {
-        entries.add(more);
+        entries(space).add(more);
         if (space == KeySpace.RECORDS) {
-            records.add(more);
             deleteBytes.add((long) more * (key.length + PURGE_ENTRY_BYTES));
+        } else if (space == KeySpace.MERKLE && StoredKey.Queue.PURGE.contains(key)) {
+            tombstones.add(more);
+            deleteBytes.add(-more * size(key, 0));
         }
+    }
+
+    private LongAdder entries(KeySpace space) {
+        return Objects.requireNonNull(entries.get(space));
     }
 
     private void remove(KeySpace space, byte[] key) {

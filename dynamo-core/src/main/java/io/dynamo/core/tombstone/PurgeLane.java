@@ -6,6 +6,7 @@ import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RequestHandlers;
+import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.spi.StorageException;
@@ -15,40 +16,49 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes tombstones and obsolete version-vector entries in the partitions of one lane. Checks regularly for records
- * that are old enough. In partitions where this node is the first owner, starts a {@link PurgeRound}. Also answers the
- * rounds of other nodes.
+ * Removes expired values, tombstones and obsolete version-vector entries in the partitions of one lane. In partitions
+ * where this node is the first owner, starts a {@link PurgeSweep} regularly. Also answers the rounds of other nodes.
  *
  * <p>Confined to the lane.
  */
 public final class PurgeLane implements PartitionListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(PurgeLane.class);
-    private static final int BYTES_MAX = 32 << 10;
-    private static final int ENTRY_BYTES = 32;
-    private static final long AT_ONCE_NANOS = 1;
+    static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Limits the memory for the keys of running rounds, to about 40 MB after a long outage. */
+    private static final int ROUNDS_MAX = 1_024;
+
+    /** The entries that an owner checks when it starts no round, to correct outdated ones. */
+    private static final int GLANCE = 16;
 
     final LaneServices services;
     final PendingRequests requests;
     final PurgeRequestHandler handler;
     private final Tombstones tombstones;
+    private final ExpiringValues expiring;
     private final long everyNanos;
-    private final SortedSet<Integer> partitions = new TreeSet<>();
+    private final NavigableSet<Integer> partitions = new TreeSet<>();
     // The highest round number seen, by partition.
     private final SortedMap<Integer, Long> epochs = new TreeMap<>();
-    private final TreeSet<Integer> running = new TreeSet<>();
+    private final SortedSet<Integer> sweeping = new TreeSet<>();
     // Running polls; closing the lane abandons them.
     final List<MemberPoll> memberPolls = new ArrayList<>();
     private final SortedMap<Integer, List<String>> blockedBy = new TreeMap<>();
     private volatile Map<String, Integer> blocked = Collections.emptyMap();
+    private int rounds;
     private boolean isClosed;
 
     /**
@@ -56,10 +66,12 @@ public final class PurgeLane implements PartitionListener {
      *
      * @param sources everything on the lane that sends or merges records
      */
-    public PurgeLane(LaneServices services, Tombstones tombstones, List<ResurrectionSource> sources) {
+    public PurgeLane(
+            LaneServices services, Tombstones tombstones, ExpiringValues expiring, List<ResurrectionSource> sources) {
         this.services = services;
         this.requests = services.requests();
         this.tombstones = tombstones;
+        this.expiring = expiring;
         this.everyNanos = everyNanos(services.settings().antiEntropy());
         this.handler = new PurgeRequestHandler(services, tombstones, new ResurrectionSources(tombstones, sources));
     }
@@ -89,7 +101,8 @@ public final class PurgeLane implements PartitionListener {
     /** Starts the regular checks, if purging is enabled. */
     public void start() {
         if (everyNanos > 0) {
-            later(services.runtime().random("purge-" + requests.number()).nextLong(everyNanos), this::round);
+            later(services.runtime().random("purge-" + requests.number()).nextLong(everyNanos), this::lookAtAll);
+            later(SECOND_NANOS, this::expire);
         }
     }
 
@@ -128,68 +141,115 @@ public final class PurgeLane implements PartitionListener {
         });
     }
 
-    private void round() {
+    /** Runs a task after those that already wait for the lane. */
+    void soon(Runnable task) {
+        later(1, task);
+    }
+
+    /** Returns the time that has passed on the wall clocks of all members. One wrong clock must not remove anything. */
+    private long slowestMillis() {
+        long nowNanos = services.runtime().nanoTime();
+        long slowest = services.runtime().wallMillis();
+        for (Peer member : services.routing().preferenceList(0)) {
+            slowest = member.isSelf() ? slowest : Math.min(slowest, member.wallMillis(nowNanos));
+        }
+        return slowest;
+    }
+
+    private void expire() {
+        expire(slowestMillis(), 0, null);
+    }
+
+    /** Drops the expired values from a partition on, one page for each commit. */
+    private void expire(long nowMillis, int from, @Nullable Due after) {
+        for (int partition : partitions.tailSet(from, true)) {
+            try {
+                Due last = expiring.drop(partition, nowMillis, partition == from ? after : null);
+                if (last != null) {
+                    services.replica().whenCommitted(() -> soon(() -> expire(nowMillis, partition, last)));
+                    return;
+                }
+            } catch (StorageException e) {
+                LOG.debug("cannot look for expired values in partition {}, will retry: {}", partition, e.getMessage());
+            }
+        }
+        later(SECOND_NANOS, this::expire);
+    }
+
+    private void lookAtAll() {
         List.copyOf(partitions).forEach(this::look);
-        later(everyNanos, this::round);
+        later(everyNanos, this::lookAtAll);
     }
 
     private void look(int partition) {
-        // A next owner has no part in purging yet, and could bring back versions that it copied earlier.
-        if (running.contains(partition)
-                || services.recovery().isIncomplete(partition)
-                || services.routing().isMoving()) {
+        if (sweeping.contains(partition) || !isSettled(partition)) {
             return;
         }
+        if (leads(partition)) {
+            sweeping.add(partition);
+            new PurgeSweep(this, partition, slowestMillis(), refusing -> {
+                        sweeping.remove(partition);
+                        blockedBy(partition, partitions.contains(partition) ? refusing : List.of());
+                    })
+                    .next();
+        } else {
+            boolean isAnyDue = !due(partition, services.runtime().wallMillis(), null, GLANCE)
+                    .candidates()
+                    .isEmpty();
+            blockedBy(partition, isAnyDue && isFirstOwner(partition) ? unlinked(partition) : List.of());
+        }
+    }
+
+    /** Returns whether this node may start a round in a partition now. */
+    boolean leads(int partition) {
+        return isSettled(partition)
+                && isFirstOwner(partition)
+                && unlinked(partition).isEmpty();
+    }
+
+    /** A next owner has no part in purging yet, and could bring back versions that it copied earlier. */
+    private boolean isSettled(int partition) {
+        return !services.recovery().isIncomplete(partition)
+                && !services.routing().isMoving();
+    }
+
+    private boolean isFirstOwner(int partition) {
+        return services.routing().ownRank(partition) == 0;
+    }
+
+    private List<String> unlinked(int partition) {
+        return Arrays.stream(services.routing().preferenceList(partition))
+                .filter(peer -> !peer.isLinked())
+                .map(Peer::id)
+                .toList();
+    }
+
+    /** Returns whether the next round has to wait for the end of another one. */
+    boolean isBusy() {
+        return rounds >= ROUNDS_MAX;
+    }
+
+    /** Returns a page of {@link Tombstones#due}; an empty one if the storage cannot be read. */
+    Tombstones.Page due(int partition, long nowMillis, @Nullable Due after, int most) {
         try {
-            List<Candidate> batch = batch(tombstones.due(partition, PurgeRequest.ITEMS_MAX));
-            Peer[] list = services.routing().preferenceList(partition);
-            if (batch.isEmpty() || !list[0].isSelf()) {
-                blockedBy(partition, List.of());
-                return;
-            }
-            List<String> unlinked = Arrays.stream(list)
-                    .filter(peer -> !peer.isLinked())
-                    .map(Peer::id)
-                    .toList();
-            if (unlinked.isEmpty()) {
-                startRound(partition, batch, list);
-            } else {
-                blockedBy(partition, unlinked);
-            }
+            // Read here, so that starting a round needs no storage.
+            epochs.merge(partition, tombstones.epoch(partition), Math::max);
+            return tombstones.due(partition, nowMillis, after, most);
         } catch (StorageException e) {
             LOG.warn("cannot look for tombstones to purge in partition {}, will retry: {}", partition, e.getMessage());
+            return new Tombstones.Page(List.of(), null);
         }
     }
 
-    /**
-     * Returns the candidates that belong to the same store as the one that has waited longest, up to a maximum size.
-     */
-    private static List<Candidate> batch(List<Candidate> due) {
-        List<Candidate> batch = new ArrayList<>();
-        int bytes = 0;
-        for (Candidate one : due) {
-            if (!one.key().store().equals(due.get(0).key().store())) {
-                continue;
-            }
-            bytes += one.key().bytes().length + ENTRY_BYTES * one.entries().entries();
-            if (bytes > BYTES_MAX && !batch.isEmpty()) {
-                break;
-            }
-            batch.add(one);
-        }
-        return batch;
-    }
-
-    private void startRound(int partition, List<Candidate> batch, Peer[] list) {
-        long epoch = Math.max(tombstones.epoch(partition), epochs.getOrDefault(partition, 0L)) + 1;
-        running.add(partition);
-        new PurgeRound(this, batch, epoch, list, ended -> {
-                    running.remove(partition);
-                    epochs.put(partition, ended.epoch());
-                    blockedBy(partition, partitions.contains(partition) ? ended.blockedBy() : List.of());
-                    if (ended.purged() == batch.size()) {
-                        later(AT_ONCE_NANOS, () -> look(partition));
-                    }
+    /** Starts a {@link PurgeRound}; {@code done} receives the members that did not agree to all of the batch. */
+    void startRound(List<Candidate> batch, Runnable waiting, Consumer<List<String>> done) {
+        int partition = batch.get(0).key().partition();
+        long epoch = epochs.merge(partition, 1L, Long::sum);
+        rounds++;
+        new PurgeRound(this, batch, epoch, services.routing().preferenceList(partition), waiting, ended -> {
+                    rounds--;
+                    epochs.merge(partition, ended.epoch(), Math::max);
+                    done.accept(ended.blockedBy());
                 })
                 .start();
     }

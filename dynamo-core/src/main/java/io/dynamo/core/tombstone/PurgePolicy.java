@@ -1,13 +1,14 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.VersionSet;
 import java.util.function.Predicate;
 
 /**
  * Defines how old deleted records and obsolete version-vector entries must be before a purge round may remove them.
  *
- * @param millis the minimum age, by the wall clock of each owner
+ * @param millis the minimum age, by the wall clock of each member
  * @param isNoted whether this node looks for records to purge; it agrees to purges of other nodes in any case
  * @param entries the number of obsolete entries from which a record is examined; 0 for never
  * @param isLastWriteOnly whether the last write wins in a store, so that its readers see one version of a record
@@ -19,8 +20,12 @@ public record PurgePolicy(long millis, boolean isNoted, int entries, Predicate<S
         this(millis, isNoted, entries, store -> false);
     }
 
-    /** Returns the versions that readers see: a deleted key may still have a value that lost to the tombstone. */
-    VersionSet visible(StoredKey key, VersionSet set) {
-        return set.versions().size() > 1 && isLastWriteOnly.test(key.store()) ? set.lastWriteOnly() : set;
+    /** Returns when a record will have been deleted for long enough; {@link DueQueue#NEVER} while it has a value. */
+    long dueMillis(StoredKey key, VersionSet set) {
+        // A deleted key may still have a value that lost to the tombstone.
+        VersionSet visible = set.versions().size() > 1 && isLastWriteOnly.test(key.store()) ? set.lastWriteOnly() : set;
+        return set.isEmpty() || visible.hasValue()
+                ? DueQueue.NEVER
+                : HybridClock.millis(visible.highestTimestamp()) + millis;
     }
 }

@@ -11,10 +11,8 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** Answers the steps of a purge round, from this node or another one. Confined to the lane. */
 final class PurgeRequestHandler {
 
+    /** A round is over long before this many times its wait have passed. */
+    private static final int WATCH_WAITS = 10;
+
     private final LaneServices services;
     private final Tombstones tombstones;
     private final ResurrectionSources resurrectionSources;
     private final PerPartition<Prepared> prepared = new PerPartition<>();
-    private final PerPartition<Watch> watches = new PerPartition<>();
+    private final Map<Round, Watch> watches = new LinkedHashMap<>();
 
     /**
      * An answer to PREPARE, kept so that a repeated request gets the same answer.
@@ -41,24 +42,20 @@ final class PurgeRequestHandler {
         }
     }
 
-    /**
-     * The keys of a round that have been watched since QUIESCE.
-     *
-     * @param cleared the keys for which this node has nothing that could bring back an older version
-     * @param confirmed the records that this node confirmed last, and may be ordered to remove
-     */
-    private record Watch(
-            String sender,
-            long epoch,
-            long sinceNanos,
-            List<StoredKey> keys,
-            Set<StoredKey> cleared,
-            Map<StoredKey, Digest> confirmed) {
+    private record Round(String sender, int partition, long epoch) {
 
-        boolean isOf(String other, long number) {
-            return sender.equals(other) && epoch == number;
+        static Round of(String sender, PurgeRequest request) {
+            return new Round(sender, request.partition(), request.epoch());
         }
     }
+
+    /**
+     * What this node remembers of a round from QUIESCE on.
+     *
+     * @param hints the number of hints stored before
+     * @param confirmed the records that this node has confirmed, and may be ordered to remove
+     */
+    private record Watch(long sinceNanos, long hints, Map<StoredKey, Digest> confirmed) {}
 
     PurgeRequestHandler(LaneServices services, Tombstones tombstones, ResurrectionSources resurrectionSources) {
         this.services = services;
@@ -154,42 +151,23 @@ final class PurgeRequestHandler {
             done.accept(new PurgeResponse(known, List.of()));
             return;
         }
-        Watch watch = watch(sender, request, items);
+        Watch watch = watches.computeIfAbsent(Round.of(sender, request), this::watch);
         List<Integer> agreed = places(
                 items,
-                item -> tombstones.hasStayedWithoutHint(item.key())
+                item -> tombstones.hasStayedWithoutHint(item.key(), watch.hints())
                         && !resurrectionSources.isAny(item.key(), watch.sinceNanos()));
         List<StoredKey> clear =
                 agreed.stream().map(place -> items.get(place).key()).toList();
-        tombstones.sync(partition, request.epoch(), clear, failure -> {
-            if (failure == null) {
-                agreed.forEach(place -> watch.cleared().add(items.get(place).key()));
-                done.accept(new PurgeResponse(request.epoch(), agreed));
-            } else {
-                done.accept(null);
-            }
-        });
+        tombstones.sync(
+                partition,
+                request.epoch(),
+                clear,
+                failure -> done.accept(failure == null ? new PurgeResponse(request.epoch(), agreed) : null));
     }
 
-    private Watch watch(String sender, PurgeRequest request, List<Candidate> items) {
-        Watch known = watches.get(request.partition());
-        if (known != null && known.isOf(sender, request.epoch())) {
-            return known;
-        }
-        if (known != null) {
-            known.keys().forEach(tombstones::unwatch);
-        }
-        List<StoredKey> keys = items.stream().map(Candidate::key).toList();
-        Watch watch = new Watch(
-                sender,
-                request.epoch(),
-                services.runtime().nanoTime(),
-                keys,
-                new LinkedHashSet<>(),
-                new LinkedHashMap<>());
-        keys.forEach(tombstones::watch);
-        watches.put(request.partition(), watch);
-        return watch;
+    private Watch watch(Round round) {
+        services.lane().schedule(WATCH_WAITS * PurgeRound.waitNanos(services), () -> watches.remove(round));
+        return new Watch(services.runtime().nanoTime(), tombstones.hints(), new LinkedHashMap<>());
     }
 
     /**
@@ -198,19 +176,19 @@ final class PurgeRequestHandler {
      */
     private void confirm(
             String sender, PurgeRequest request, List<Candidate> items, Consumer<@Nullable PurgeResponse> done) {
-        Watch watch = watches.get(request.partition());
+        Watch watch = watches.get(Round.of(sender, request));
         long known = tombstones.epoch(request.partition());
-        if (watch == null || !watch.isOf(sender, request.epoch())) {
+        if (watch == null) {
             done.accept(new PurgeResponse(known, List.of()));
             return;
         }
         List<Integer> agreed = places(
                 items,
-                item -> watch.cleared().contains(item.key())
-                        && tombstones.hasStayedWithoutHint(item.key())
-                        && !tombstones.hasHint(item.key()));
-        agreed.forEach(place ->
-                watch.confirmed().put(items.get(place).key(), items.get(place).digest()));
+                item -> tombstones.hasStayedWithoutHint(item.key(), watch.hints()) && !tombstones.hasHint(item.key()));
+        agreed.stream()
+                .map(items::get)
+                .filter(item -> services.replica().owns(item.key()))
+                .forEach(item -> watch.confirmed().put(item.key(), item.digest()));
         done.accept(new PurgeResponse(known, agreed));
     }
 
@@ -223,7 +201,12 @@ final class PurgeRequestHandler {
         int partition = request.partition();
         // Round 0: another owner repeats a purge that this node missed. Only that owner has to remember it.
         boolean isRepeated = request.epoch() == 0;
-        List<Integer> agreed = places(items, item -> isRepeated || isConfirmed(sender, request, item));
+        Watch watch = watches.remove(Round.of(sender, request));
+        List<Integer> agreed = places(
+                items,
+                item -> isRepeated
+                        || watch != null
+                                && item.digest().equals(watch.confirmed().get(item.key())));
         for (int place : agreed) {
             Candidate item = items.get(place);
             if (tombstones.remove(item) && !item.isPurge()) {
@@ -240,12 +223,5 @@ final class PurgeRequestHandler {
                     agreed.stream().map(items::get).toList(),
                     failure -> done.accept(failure == null ? answer : null));
         }
-    }
-
-    private boolean isConfirmed(String sender, PurgeRequest request, Candidate item) {
-        Watch watch = watches.get(request.partition());
-        return watch != null
-                && watch.isOf(sender, request.epoch())
-                && item.digest().equals(watch.confirmed().get(item.key()));
     }
 }

@@ -1,17 +1,20 @@
 package io.dynamo.core.tombstone;
 
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest.Step;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Removes some deleted records, or obsolete version-vector entries, from all owners, after all members have agreed. See
@@ -29,6 +32,7 @@ final class PurgeRound {
     private final String store;
     private final long epoch;
     private final Peer[] list;
+    private final Runnable waiting;
     private final Consumer<Ended> done;
     private final long startNanos;
     private final long placement;
@@ -38,22 +42,23 @@ final class PurgeRound {
     /**
      * The result of a round.
      *
-     * @param purged the number of records and entries that were removed
      * @param blockedBy the members that did not agree to all items
      * @param epoch the highest round number seen
      */
-    record Ended(int purged, List<String> blockedBy, long epoch) {}
+    record Ended(List<String> blockedBy, long epoch) {}
 
     /**
      * @param batch the candidates, at least one, all of one store and partition
      * @param list the preference list of the partition, which contains all members
+     * @param waiting called when the round begins to wait for old frames; the next round may start then
      */
-    PurgeRound(PurgeLane home, List<Candidate> batch, long epoch, Peer[] list, Consumer<Ended> done) {
+    PurgeRound(PurgeLane home, List<Candidate> batch, long epoch, Peer[] list, Runnable waiting, Consumer<Ended> done) {
         this.home = home;
         this.partition = batch.get(0).key().partition();
         this.store = batch.get(0).key().store();
         this.epoch = epoch;
         this.list = list;
+        this.waiting = waiting;
         this.done = done;
         this.items = batch;
         this.startNanos = home.services.runtime().nanoTime();
@@ -81,7 +86,7 @@ final class PurgeRound {
     private void poll(Step step, List<Peer> members, int tries, Consumer<Map<String, PurgeResponse>> taken) {
         if (placement != placement()) {
             // A member that has joined meanwhile was not asked.
-            end(0, epoch);
+            end(epoch);
             return;
         }
         List<PurgeRequest.Item> asked = items.stream()
@@ -101,7 +106,7 @@ final class PurgeRound {
             highest = Math.max(highest, answer.epoch());
         }
         if (items.isEmpty() || highest > epoch) {
-            end(0, highest);
+            end(highest);
         } else {
             quiesce();
         }
@@ -119,7 +124,7 @@ final class PurgeRound {
             agreed.retainAll(places.stream()
                     .filter(place -> place >= 0 && place < items.size())
                     .map(place -> items.get(place))
-                    .toList());
+                    .collect(Collectors.toCollection(LinkedHashSet::new)));
         }
         items = agreed;
     }
@@ -129,7 +134,7 @@ final class PurgeRound {
             boolean isClear = answers.size() == list.length
                     && answers.values().stream()
                             .allMatch(answer -> answer.agreed().size() == items.size());
-            long limitNanos = Math.max(QUIESCE_MIN_NANOS, lifetimeNanos());
+            long limitNanos = Math.max(QUIESCE_MIN_NANOS, waitNanos(home.services));
             if (isClear || home.services.runtime().nanoTime() - startNanos >= limitNanos) {
                 quiesced(answers);
             } else {
@@ -141,10 +146,10 @@ final class PurgeRound {
     private void quiesced(Map<String, PurgeResponse> answers) {
         keepAgreed(List.of(list), answers);
         if (items.isEmpty()) {
-            end(0, epoch);
+            end(epoch);
         } else {
-            // One tenth more, as clocks run at slightly different speeds.
-            home.later(lifetimeNanos() + lifetimeNanos() / 10, this::confirm);
+            home.later(waitNanos(home.services), this::confirm);
+            waiting.run();
         }
     }
 
@@ -152,19 +157,20 @@ final class PurgeRound {
         poll(Step.CONFIRM, List.of(list), TRIES, answers -> {
             keepAgreed(List.of(list), answers);
             if (items.isEmpty()) {
-                end(0, epoch);
+                end(epoch);
             } else {
                 // An owner that misses the commit learns of it by anti-entropy.
-                poll(Step.COMMIT, owners(), TRIES, ordered -> end(items.size(), epoch));
+                poll(Step.COMMIT, owners(), TRIES, ordered -> end(epoch));
             }
         });
     }
 
-    private void end(int purged, long highest) {
-        done.accept(new Ended(purged, List.copyOf(blockedBy), highest));
+    private void end(long highest) {
+        done.accept(new Ended(List.copyOf(blockedBy), highest));
     }
 
-    private long lifetimeNanos() {
-        return home.services.settings().requests().messageLifetime().toNanos();
+    /** Returns the lifetime of a frame and one tenth more, as clocks run at slightly different speeds. */
+    static long waitNanos(LaneServices services) {
+        return services.settings().requests().messageLifetime().toNanos() / 10 * 11;
     }
 }

@@ -23,6 +23,7 @@ final class PurgedTombstones {
 
     private final MetaStore meta;
     private final PerPartition<Long> epochs = new PerPartition<>();
+    private final PerPartition<Long> committed = new PerPartition<>();
     private final PerPartition<Map<StoredKey, Digest>> purged = new PerPartition<>();
 
     PurgedTombstones(MetaStore meta) {
@@ -49,6 +50,14 @@ final class PurgedTombstones {
         long raised = Math.max(epoch(partition), epoch);
         epochs.put(partition, raised);
         PurgeProgress.voted(partition, raised, untilMillis, batch.writes());
+    }
+
+    /** Stores the highest number of a committed round: rounds overlap, and may end in any order. */
+    void committed(int partition, long epoch, CommitBatch batch) {
+        Long known = committed.get(partition);
+        long highest = known == null ? epoch : Math.max(known, epoch);
+        committed.put(partition, highest);
+        PurgeProgress.ordered(partition, highest, batch.writes());
     }
 
     /** Returns whether the record with this digest was purged here. */

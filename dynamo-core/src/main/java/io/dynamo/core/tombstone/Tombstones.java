@@ -1,7 +1,6 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.api.NodeEvent.TombstoneRemoved;
-import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;
@@ -12,7 +11,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
-import io.dynamo.core.tombstone.PurgeQueue.Due;
+import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
@@ -20,61 +19,62 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of a lane that can be purged because they are deleted or expired, and removes them after a
+ * Finds the records of a lane that can be purged because they are deleted, and removes them after a
  * {@link PurgeRound} has shown that this is safe. Prunes obsolete version-vector entries in the same way.
  *
  * <p>Confined to the lane.
  */
 public final class Tombstones implements CommitParticipant, PurgeFilter {
 
+    private static final int HINT_SLOTS = 4_096;
+
     private final Replica replica;
     private final EventSink events;
     private final NodeRuntime runtime;
     private final StorageEngine engine;
-    private final PurgeQueue queue;
+    private final PurgePolicy policy;
+    private final DueQueue queue;
     private final PurgedTombstones purgedTombstones;
     private final ObsoleteEntries obsoleteEntries;
     private final long minAgeMillis;
-    // Watched keys for which no hint has been stored since the watch began.
-    private final Set<StoredKey> withoutHint = new LinkedHashSet<>();
+    // The number of the latest hint, by the hash of its key. Keys that share a slot only delay each other's purge.
+    private final long[] latestHints = new long[HINT_SLOTS];
+    private long hints;
 
     public Tombstones(Replica replica, NodeServices node, PurgePolicy policy) {
         this.replica = replica;
         this.runtime = node.runtime();
         this.engine = node.engine();
         this.events = node.events();
-        this.queue = new PurgeQueue(engine, policy);
+        this.policy = policy;
+        this.queue = new DueQueue(engine, StoredKey.Queue.PURGE);
         this.purgedTombstones = new PurgedTombstones(node.meta());
         this.obsoleteEntries = new ObsoleteEntries(policy);
-        // A timestamp may be ahead of its writer's clock by clock.skew-max, and this clock may lag behind another
-        // owner's by as much.
+        // A timestamp may be ahead of its writer's clock by clock.skew-max.
         this.minAgeMillis =
-                policy.millis() - 2 * node.settings().requests().clockSkewMax().toMillis();
+                policy.millis() - node.settings().requests().clockSkewMax().toMillis();
     }
 
-    /** Moves the entry of a record in the purge queue, and notes a hint of a watched key. */
+    /** Moves the entry of a record in the purge queue, and notes a hint. */
     @Override
     public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
-        if (isOwned) {
-            queue.stage(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
-        } else if (after != StoredRecord.NONE) {
-            withoutHint.remove(key);
+        if (isOwned && policy.isNoted()) {
+            queue.move(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
+        } else if (!isOwned && after != StoredRecord.NONE) {
+            latestHints[slot(key)] = ++hints;
         }
     }
 
     /** Returns when a record has to be looked at. Depends on the record only. */
     private long dueMillis(StoredKey key, VersionSet set) {
-        return Math.min(queue.dueMillis(key, set), obsoleteEntries.dueMillis(set));
+        return Math.min(policy.dueMillis(key, set), obsoleteEntries.dueMillis(set));
     }
 
     @Override
@@ -132,28 +132,51 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     /**
-     * Returns the records of a partition that may be purged or pruned. Corrects entries of the purge queue that are too
-     * early.
+     * A part of the purge queue.
      *
-     * @param most the maximum number of queue entries to look at
-     * @return the candidates, in the order of the queue
-     * @throws StorageException if the storage cannot be read
+     * @param candidates the records that may be purged or pruned, in the order of the queue
+     * @param last where the next page begins; null if there is none
      */
-    public List<Candidate> due(int partition, int most) {
-        long now = runtime.wallMillis();
+    record Page(List<Candidate> candidates, @Nullable Due last) {}
+
+    /**
+     * Returns a page of a partition's records that are due at a time. Corrects entries of the queue that are too early.
+     *
+     * @param after the end of the previous page; null for the first page
+     * @param most the maximum number of queue entries to look at
+     * @throws StorageException if the queue cannot be read
+     */
+    Page due(int partition, long nowMillis, @Nullable Due after, int most) {
+        List<Due> entries = queue.due(partition, nowMillis, after, most);
         Map<StoredKey, Candidate> due = new LinkedHashMap<>();
-        for (Due one : queue.due(partition, now, most)) {
+        for (Due one : entries) {
             StoredKey key = one.key();
-            StoredRecord record = replica.owns(key) ? replica.look(key) : StoredRecord.NONE;
-            if (queue.isDue(key, record.set(), now)) {
+            StoredRecord record = readable(replica, key);
+            if (record == null) {
+                continue;
+            }
+            if (policy.dueMillis(key, record.set()) <= nowMillis) {
                 due.put(key, new Candidate(key, record.digest(key), CausalContext.EMPTY));
-            } else if (obsoleteEntries.dueMillis(record.set()) <= now) {
-                due.put(key, new Candidate(key, Digest.NONE, obsoleteEntries.prunable(record.set(), now)));
+            } else if (obsoleteEntries.dueMillis(record.set()) <= nowMillis) {
+                due.put(key, new Candidate(key, Digest.NONE, obsoleteEntries.prunable(record.set(), nowMillis)));
             } else if (!replica.isStaged(key)) {
-                queue.correct(one, dueMillis(key, record.set()), replica.batch());
+                queue.move(key, one.millis(), dueMillis(key, record.set()), replica.batch());
             }
         }
-        return new ArrayList<>(due.values());
+        return new Page(List.copyOf(due.values()), entries.size() < most ? null : entries.get(most - 1));
+    }
+
+    /** Returns the record of a queue's entry; null if it cannot be read, which must not hold up the entries behind it. */
+    static @Nullable StoredRecord readable(Replica replica, StoredKey key) {
+        try {
+            return replica.owns(key) ? replica.look(key) : StoredRecord.NONE;
+        } catch (StorageException e) {
+            return null;
+        }
+    }
+
+    private boolean isDue(StoredKey key, StoredRecord record) {
+        return policy.dueMillis(key, record.set()) <= runtime.wallMillis();
     }
 
     /**
@@ -174,9 +197,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
                     && obsoleteEntries.mayPrune(
                             record.set(), candidate.entries(), runtime.wallMillis(), replica.incarnation());
         }
-        return !replica.isStaged(key)
-                && record.digest(key).equals(candidate.digest())
-                && queue.isDue(key, record.set(), runtime.wallMillis());
+        return !replica.isStaged(key) && record.digest(key).equals(candidate.digest()) && isDue(key, record);
     }
 
     /**
@@ -236,19 +257,18 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         return engine.get(replica.owns(key) ? KeySpace.HINTS : KeySpace.RECORDS, key.bytes()) != null;
     }
 
-    /** Starts watching whether a hint is stored for a key. */
-    public void watch(StoredKey key) {
-        withoutHint.add(key);
+    /** Returns the number of hints stored so far, for {@link #hasStayedWithoutHint}. */
+    long hints() {
+        return hints;
     }
 
-    /** Returns whether no hint has been stored for a key since the watch began; false if it is not watched. */
-    public boolean hasStayedWithoutHint(StoredKey key) {
-        return withoutHint.contains(key);
+    /** Returns whether it is certain that no hint has been stored for a key since {@link #hints} returned a number. */
+    boolean hasStayedWithoutHint(StoredKey key, long since) {
+        return latestHints[slot(key)] <= since;
     }
 
-    /** Stops watching a key. */
-    public void unwatch(StoredKey key) {
-        withoutHint.remove(key);
+    private static int slot(StoredKey key) {
+        return Math.floorMod(key.hashCode(), HINT_SLOTS);
     }
 
     /**
@@ -256,7 +276,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * is an old copy.
      */
     public void committed(int partition, long epoch) {
-        PurgeProgress.ordered(partition, epoch, replica.batch().writes());
+        purgedTombstones.committed(partition, epoch, replica.batch());
     }
 
     /**
@@ -321,9 +341,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     }
 
     private StoredRecord purged(StoredRecord record, Candidate one) {
-        return record != StoredRecord.NONE
-                        && record.digest(one.key()).equals(one.digest())
-                        && queue.isDue(one.key(), record.set(), runtime.wallMillis())
+        return record != StoredRecord.NONE && record.digest(one.key()).equals(one.digest()) && isDue(one.key(), record)
                 ? StoredRecord.NONE
                 : record;
     }

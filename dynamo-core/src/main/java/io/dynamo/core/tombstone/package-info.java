@@ -19,7 +19,8 @@
  *
  * <p>If a member does not agree, the round ends, and the tombstone stays until a later one. So a member that is down
  * blocks all purging. An owner that misses the commit learns of it when it compares its records with another owner.
- * Version-vector entries of ended incarnations are removed in the same way. Reasons: ADR 0028, ADR 0032.
+ * Version-vector entries of ended incarnations are removed in the same way. Expired values become
+ * tombstones first. Reasons: ADR 0028, ADR 0029, ADR 0032.
  *
  * <p>Start with {@link io.dynamo.core.tombstone.PurgeRound}. May use {@code peer}, {@code replica}, and the
  * packages below them. Confined to lanes.

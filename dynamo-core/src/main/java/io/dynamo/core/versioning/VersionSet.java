@@ -298,8 +298,7 @@ public final class VersionSet {
 
     /**
      * Returns the set as readers see it at an instant: expired versions become tombstones with the same dot and
-     * timestamp. For readers only. Replicas merge, store and send the set itself, so that they stay equal whatever
-     * their clocks say (traps T11).
+     * timestamp. A replica stores the result only once the instant has passed on the clocks of all members (traps T11).
      *
      * @return the set; this if nothing has expired
      */

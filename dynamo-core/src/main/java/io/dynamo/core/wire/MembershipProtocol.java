@@ -23,6 +23,7 @@ public final class MembershipProtocol {
      * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
      *     writes of a returned member to hand off, or no link to the receiver yet
      * @param copying the number of partitions whose data the sender has yet to copy
+     * @param wallMillis the time on the sender's wall clock
      * @param address the address at which others reach the sender; null while only the configuration knows the members
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
@@ -38,6 +39,7 @@ public final class MembershipProtocol {
             boolean isCatchingUp,
             long clusterState,
             int copying,
+            long wallMillis,
             @Nullable Address address)
             implements Message.Notice {
 

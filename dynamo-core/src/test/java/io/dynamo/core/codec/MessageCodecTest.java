@@ -110,6 +110,7 @@ class MessageCodecTest {
             false,
             0,
             0,
+            1_700_000_000_000L,
             null);
 
     /** Returns a sample of each message, and of each of its variants. */
@@ -214,6 +215,7 @@ class MessageCodecTest {
                         true,
                         0,
                         0,
+                        0,
                         null));
     }
 
@@ -228,7 +230,7 @@ class MessageCodecTest {
         Handshake.DirectoryState state = Handshake.DirectoryState.started(0);
         Address address = new Address("db-1", 7101);
         return new Handshake(
-                "shop", 5, new byte[] {9}, 1, List.of(), 0, state, Handshake.Background.NONE, false, 7, 12, address);
+                "shop", 5, new byte[] {9}, 1, List.of(), 0, state, Handshake.Background.NONE, false, 7, 12, 0, address);
     }
 
     private static List<Message> ofHeartbeats() {
@@ -247,6 +249,7 @@ class MessageCodecTest {
                         false,
                         0,
                         0,
+                        0,
                         null),
                 new Handshake(
                         "shop",
@@ -258,6 +261,7 @@ class MessageCodecTest {
                         Handshake.DirectoryState.started(1_700_000_000_000L),
                         new Handshake.Background(1.0 / 32, true),
                         false,
+                        0,
                         0,
                         0,
                         null));
@@ -274,7 +278,19 @@ class MessageCodecTest {
         return List.of(
                 new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302),
                 new Handshake(
-                        "shop", 2, new byte[] {9}, 1, List.of(), 0, told, Handshake.Background.NONE, false, 0, 0, null),
+                        "shop",
+                        2,
+                        new byte[] {9},
+                        1,
+                        List.of(),
+                        0,
+                        told,
+                        Handshake.Background.NONE,
+                        false,
+                        0,
+                        0,
+                        0,
+                        null),
                 new Handshake(
                         "shop",
                         2,
@@ -285,6 +301,7 @@ class MessageCodecTest {
                         new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of()),
                         Handshake.Background.NONE,
                         false,
+                        0,
                         0,
                         0,
                         null));

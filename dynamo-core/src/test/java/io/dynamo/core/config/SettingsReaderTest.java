@@ -64,12 +64,12 @@ final class SettingsReaderTest {
         assertThat(node.requests())
                 .isEqualTo(new NodeSettings.Requests(
                         Duration.ofSeconds(10),
-                        Duration.ofHours(1),
-                        Duration.ofSeconds(60),
+                        Duration.ofMinutes(1),
+                        Duration.ofSeconds(30),
                         Duration.ofMillis(2),
                         Duration.ofMillis(200),
                         0.1,
-                        Duration.ofSeconds(60)));
+                        Duration.ofSeconds(20)));
         assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, 0, 0, 0));
         assertThat(node.stores()).isEmpty();
         assertThat(node.profiles()).isEmpty();

@@ -46,6 +46,7 @@ class PeerLinkTest {
                 false,
                 0,
                 0,
+                0,
                 null);
     }
 

@@ -107,11 +107,16 @@ final class DotLedger {
             Version before = byDot.putIfAbsent(version.dot(), version);
             if (before == null) {
                 enterWrite(node, key, version);
-            } else if (before != version && !before.equals(version)) {
+            } else if (before != version && !before.equals(version) && !isExpired(before, version)) {
                 violations.add("I9 " + describe(key, version) + ": dot " + version.dot() + " also identifies "
                         + describe(key, before) + ", writes " + version.writeId() + " and " + before.writeId());
             }
         }
+    }
+
+    /** Returns whether a version is the tombstone that a replica stores in place of an expired value. */
+    private static boolean isExpired(Version value, Version version) {
+        return value.expiresAtMillis() != 0 && value.asTombstone().equals(version);
     }
 
     private void enterWrite(String node, String key, Version version) {

@@ -3,6 +3,7 @@ package io.dynamo.testkit.sim;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -66,6 +67,18 @@ final class ExpiryChecker {
         long latest = hasJumped(read) ? Long.MAX_VALUE : wallMillis(read.node());
         for (Version version : ledger.expiring(key)) {
             if (context.contains(version.dot()) && version.isExpiredAt(latest)) {
+                numbers.add(number(version));
+            }
+        }
+        return numbers;
+    }
+
+    /** Returns the writes that a record keeps as tombstones, and that have expired by the clock of every node. */
+    SortedSet<Integer> dropped(String key, VersionSet set) {
+        long slowest = cluster.ids().stream().mapToLong(this::wallMillis).min().orElse(0);
+        SortedSet<Integer> numbers = new TreeSet<>();
+        for (Version version : ledger.expiring(key)) {
+            if (version.isExpiredAt(slowest) && set.versions().contains(version.asTombstone())) {
                 numbers.add(number(version));
             }
         }

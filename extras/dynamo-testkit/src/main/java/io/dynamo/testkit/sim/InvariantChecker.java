@@ -220,6 +220,7 @@ final class InvariantChecker {
                 violated("I11 " + end.key() + ": the context covers " + last + ", which does not exist");
             }
         }
+        end.deletes().addAll(expiry.dropped(end.key(), set));
         history.end(end);
         unjudged.add(new Unjudged(end, set.context()));
     }

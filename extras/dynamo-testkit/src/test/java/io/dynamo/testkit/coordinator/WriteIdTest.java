@@ -58,12 +58,12 @@ class WriteIdTest {
     @Test
     void firstAttempt_withAnIdOutsideTheWindow_isRefusedAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            for (long millis : new long[] {0, START_MILLIS - 11_000, START_MILLIS + 61_000, START_MILLIS * 1_000}) {
+            for (long millis : new long[] {0, START_MILLIS - 11_000, START_MILLIS + 31_000, START_MILLIS * 1_000}) {
                 Option name = Option.writeId(new WriteId(millis, 7));
                 assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), name))
                         .isInstanceOf(WriteIdException.class)
                         .hasMessageContaining("write-id.retention = 10000 ms")
-                        .hasMessageContaining("clock.skew-max = 60000 ms");
+                        .hasMessageContaining("clock.skew-max = 30000 ms");
             }
             assertThat(cluster.text("a").get("k").siblings()).isEmpty();
         }
@@ -72,15 +72,15 @@ class WriteIdTest {
     @Test
     void writeId_fromTheFuture_isNotRememberedForever() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            for (long millis : new long[] {START_MILLIS + 61_000, START_MILLIS * 1_000, Long.MAX_VALUE}) {
+            for (long millis : new long[] {START_MILLIS + 31_000, START_MILLIS * 1_000, Long.MAX_VALUE}) {
                 Option name = Option.retryOf(new WriteId(millis, 7));
                 assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), name))
                         .isInstanceOf(WriteIdException.class)
-                        .hasMessageContaining("clock.skew-max = 60000 ms");
+                        .hasMessageContaining("clock.skew-max = 30000 ms");
                 assertThatThrownBy(() -> cluster.text("a").delete("k", Context.none(), name))
                         .isInstanceOf(WriteIdException.class);
             }
-            cluster.text("a").put("k", "one", Context.none(), Option.retryOf(new WriteId(START_MILLIS + 50_000, 7)));
+            cluster.text("a").put("k", "one", Context.none(), Option.retryOf(new WriteId(START_MILLIS + 20_000, 7)));
             cluster.time.run(Duration.ofMinutes(3));
             for (String node : List.of("a", "b", "c")) {
                 assertThat(cluster.engine(node).entries(io.dynamo.spi.KeySpace.WRITE_IDS))

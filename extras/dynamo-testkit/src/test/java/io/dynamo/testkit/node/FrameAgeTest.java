@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** A request that was in flight for longer than {@code message.lifetime} is dropped. */
 class FrameAgeTest {
 
-    private static final Duration YOUNG = Duration.ofSeconds(55);
-    private static final Duration OLD = Duration.ofSeconds(61);
+    private static final Duration YOUNG = Duration.ofSeconds(15);
+    private static final Duration OLD = Duration.ofSeconds(21);
 
     private static long tooOld(TestCluster cluster, String node) {
         return cluster.core(node).figures().tooOld();

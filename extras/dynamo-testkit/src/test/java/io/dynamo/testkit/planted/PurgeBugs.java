@@ -15,16 +15,16 @@ final class PurgeBugs {
                     .failsTest("PurgeTest", "vote_isSynced"),
             PlantedBug.named("a purge removes a record that has changed since the vote")
                     .in("Tombstones", "record.digest(one.key()).equals(one.digest())", "true")
-                    .in("Tombstones", "queue.isDue(one.key(), record.set(), runtime.wallMillis())", "true")
+                    .in("Tombstones", "isDue(one.key(), record)", "true")
                     .breaks("I1", "I5", "I6")
                     .inProfile("deletes")
                     .failsTest("PurgeTest", "writeBeforeTheOrder_isKept"),
-            PlantedBug.named("an expiring value is purged before it expires")
-                    .in("PurgeQueue", "endMillis = Math.max(endMillis, version.expiresAtMillis());", "")
-                    .in("PurgeQueue", "return endMillis + policy.millis();", "return endMillis;")
-                    .breaks("I5")
+            PlantedBug.named("an expiring value is dropped before it expires")
+                    .in("ExpiringValues", "first = Math.min(first, version.expiresAtMillis());", "first = 1;")
+                    .in("ExpiringValues", "record.asOf(nowMillis)", "record.asOf(Long.MAX_VALUE)")
+                    .breaks("I1", "I5", "I6")
                     .inProfile("expiry")
-                    .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyWhenOldEnough"),
+                    .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry"),
             PlantedBug.named("pruning restarts the counter of an actor that is in use")
                     .in(
                             "ObsoleteEntries",

@@ -196,7 +196,10 @@ public final class TestNetwork {
     void watchDots(VersionSet set) {
         for (Version version : set.versions()) {
             Version before = minted.putIfAbsent(version.dot(), version);
-            if (before != null && !before.equals(version)) {
+            boolean isExpired = before != null
+                    && before.expiresAtMillis() != 0
+                    && before.asTombstone().equals(version);
+            if (before != null && !before.equals(version) && !isExpired) {
                 reusedDots.add(version.dot() + " named " + before.writeId() + " and " + version.writeId());
             }
         }

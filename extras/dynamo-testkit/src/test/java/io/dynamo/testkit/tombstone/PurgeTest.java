@@ -69,7 +69,7 @@ class PurgeTest {
     void tombstone_isPurgedOnEveryOwner_onlyWhenOldEnough() {
         try (TestCluster cluster = cluster(3)) {
             putAndDelete(cluster, "k");
-            cluster.time.run(Duration.ofSeconds(119));
+            cluster.time.run(Duration.ofSeconds(59));
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
 
             cluster.time.run(LONG_ENOUGH);
@@ -126,11 +126,12 @@ class PurgeTest {
     }
 
     @Test
-    void expiredRecord_isPurgedOnEveryOwner_onlyWhenOldEnough() {
+    void expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry() {
         try (TestCluster cluster = cluster(3)) {
             Option hour = Option.expiresAfter(Duration.ofHours(1));
             cluster.text("a").put("k", "v", Context.none(), Option.w(3), hour);
-            cluster.time.run(Duration.ofHours(1).plusSeconds(119));
+            cluster.time.run(Duration.ofHours(1).minusSeconds(1));
+            ALL.forEach(node -> assertThat(cluster.values(node, "k")).containsExactly("v"));
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
 
             cluster.time.run(LONG_ENOUGH);
@@ -182,6 +183,7 @@ class PurgeTest {
             cluster.time.run(LONG_ENOUGH);
 
             assertThat(cluster.text("c").get("k").siblings()).containsExactly("lasting");
+            assertThat(cluster.values("c", "k")).containsExactly("(deleted)", "lasting");
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
         }
     }
@@ -281,7 +283,7 @@ class PurgeTest {
             String reader = cluster.preferenceList("k").get(1);
             String third = cluster.preferenceList("k").get(2);
             putAndDelete(cluster, "k");
-            cluster.time.run(Duration.ofSeconds(115));
+            cluster.time.run(Duration.ofSeconds(55));
             cluster.network.lose(message ->
                     message.is(GetReplicaRequest.class) && message.from().equals(reader));
             var result = cluster.text(reader).async().get("k", Option.r(3), Option.timeout(Duration.ofMinutes(10)));
@@ -399,7 +401,7 @@ class PurgeTest {
             cluster.time.runUntil(
                     () -> cluster.network.sent(PurgeRequest.class).stream().anyMatch(isStep(Step.QUIESCE)),
                     LONG_ENOUGH);
-            cluster.time.run(Duration.ofSeconds(30));
+            cluster.time.run(Duration.ofSeconds(10));
             cluster.network.lose(message -> message.is(PutReplicaRequest.class));
             cluster.text(asker).put("k", "w", Context.none(), Option.w(1));
 

@@ -147,7 +147,7 @@ class LastWriteWinsTest {
     void lww_clockSetBack_newWriteStillWins() {
         try (TestCluster cluster = TestCluster.of(3, LWW)) {
             store(cluster, "a").put("k", "old", Context.none(), Option.w(3));
-            cluster.setClock("a", Duration.ofSeconds(-30));
+            cluster.setClock("a", Duration.ofSeconds(-20));
             cluster.restart("a");
 
             store(cluster, "a").put("k", "new", Context.none());
@@ -160,7 +160,7 @@ class LastWriteWinsTest {
     @Test
     void lww_writeAfterARead_winsOverAClockThatIsAhead() {
         try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
-            cluster.setClock("b", Duration.ofSeconds(30));
+            cluster.setClock("b", Duration.ofSeconds(20));
             List.of("a", "b", "c").forEach(id -> cluster.start(id));
             cluster.link();
             cluster.network.lose(message -> message.to().equals("c"));

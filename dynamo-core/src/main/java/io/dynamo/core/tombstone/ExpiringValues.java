@@ -1,0 +1,77 @@
+package io.dynamo.core.tombstone;
+
+import io.dynamo.core.replica.CommitBatch;
+import io.dynamo.core.replica.CommitParticipant;
+import io.dynamo.core.replica.Replica;
+import io.dynamo.core.replica.StoredRecord;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.tombstone.DueQueue.Due;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.StorageEngine;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces expired values by tombstones with the same dots, which frees their bytes. Readers already see them as such,
+ * and the digest of the record does not change, so each owner does this on its own (ADR 0029). Confined to the lane.
+ */
+public final class ExpiringValues implements CommitParticipant {
+
+    private static final int PAGE = 256;
+
+    private final Replica replica;
+    private final DueQueue queue;
+    private final boolean isNoted;
+
+    public ExpiringValues(Replica replica, StorageEngine engine, PurgePolicy policy) {
+        this.replica = replica;
+        this.queue = new DueQueue(engine, StoredKey.Queue.EXPIRY);
+        this.isNoted = policy.isNoted();
+    }
+
+    @Override
+    public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
+        if (isOwned && isNoted) {
+            queue.move(key, dueMillis(before.set()), dueMillis(after.set()), batch);
+        }
+    }
+
+    private static long dueMillis(VersionSet set) {
+        long first = DueQueue.NEVER;
+        for (Version version : set.versions()) {
+            if (!version.isTombstone() && version.expiresAtMillis() != 0) {
+                first = Math.min(first, version.expiresAtMillis());
+            }
+        }
+        return first;
+    }
+
+    /**
+     * Drops the next page of a partition's values that have expired at a time.
+     *
+     * @param after the result of the previous call; null for the first page
+     * @return where to continue; null if nothing was due
+     * @throws StorageException if the queue cannot be read
+     */
+    @Nullable
+    Due drop(int partition, long nowMillis, @Nullable Due after) {
+        List<Due> page = queue.due(partition, nowMillis, after, PAGE);
+        page.forEach(due -> drop(due, nowMillis));
+        return page.isEmpty() ? null : page.get(page.size() - 1);
+    }
+
+    private void drop(Due due, long nowMillis) {
+        StoredKey key = due.key();
+        StoredRecord record = Tombstones.readable(replica, key);
+        if (record == null) {
+            return;
+        }
+        StoredRecord rest = record.asOf(nowMillis);
+        queue.move(key, due.millis(), dueMillis(rest.set()), replica.batch());
+        if (rest != record) {
+            replica.stage(key, record, rest, Durability.BUFFERED);
+        }
+    }
+}

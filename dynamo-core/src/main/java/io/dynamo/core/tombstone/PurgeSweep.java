@@ -1,0 +1,115 @@
+package io.dynamo.core.tombstone;
+
+import io.dynamo.core.tombstone.DueQueue.Due;
+import io.dynamo.core.tombstone.Tombstones.Candidate;
+import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Purges all records of a partition that were due at one time, in as many rounds as that takes. A round starts as soon
+ * as the previous one waits, so a sweep takes little more than one wait, however many records it has. Confined to the
+ * lane.
+ */
+final class PurgeSweep {
+
+    private static final int BYTES_MAX = 32 << 10;
+    private static final int ENTRY_BYTES = 32;
+
+    private final PurgeLane home;
+    private final int partition;
+    private final long dueMillis;
+    private final Consumer<List<String>> done;
+    private final Deque<List<Candidate>> batches = new ArrayDeque<>();
+    private final SortedSet<String> blockedBy = new TreeSet<>();
+    private @Nullable Due last;
+    // The next page is read only if the members agreed to some of this one. Otherwise they would refuse it, too.
+    private boolean wantsPage = true;
+    // The rounds that have not ended, and one for the sweep as long as it starts more.
+    private int open = 1;
+
+    /**
+     * @param done receives the members that did not agree to all records
+     */
+    PurgeSweep(PurgeLane home, int partition, long dueMillis, Consumer<List<String>> done) {
+        this.home = home;
+        this.partition = partition;
+        this.dueMillis = dueMillis;
+        this.done = done;
+    }
+
+    /** Starts the next round. */
+    void next() {
+        if (!home.leads(partition)) {
+            endOne();
+        } else if (home.isBusy()) {
+            home.later(PurgeLane.SECOND_NANOS, this::next);
+        } else if (!batches.isEmpty() || wantsPage && readPage()) {
+            new Turn().start(batches.remove());
+        } else {
+            endOne();
+        }
+    }
+
+    /** Splits the next page into batches of one store and a limited size; returns whether there are any. */
+    private boolean readPage() {
+        Tombstones.Page page = home.due(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
+        last = page.last();
+        wantsPage = false;
+        List<Candidate> batch = new ArrayList<>();
+        int bytes = 0;
+        for (Candidate one : page.candidates().stream()
+                .sorted(Comparator.comparing(one -> one.key().store()))
+                .toList()) {
+            int size = one.key().bytes().length + ENTRY_BYTES * one.entries().entries();
+            if (batch.isEmpty()
+                    || bytes + size > BYTES_MAX
+                    || !one.key().store().equals(batch.get(0).key().store())) {
+                batch = new ArrayList<>();
+                batches.add(batch);
+                bytes = 0;
+            }
+            batch.add(one);
+            bytes += size;
+        }
+        return !batches.isEmpty();
+    }
+
+    private void endOne() {
+        if (--open == 0) {
+            done.accept(List.copyOf(blockedBy));
+        }
+    }
+
+    /** Follows one round, and lets the next one start when it waits or has failed. */
+    private final class Turn {
+
+        private boolean hasWaited;
+
+        void start(List<Candidate> batch) {
+            open++;
+            home.startRound(batch, this::waiting, this::ended);
+        }
+
+        private void waiting() {
+            hasWaited = true;
+            wantsPage = last != null;
+            home.soon(PurgeSweep.this::next);
+        }
+
+        private void ended(List<String> refusing) {
+            blockedBy.addAll(refusing);
+            if (!hasWaited) {
+                home.soon(PurgeSweep.this::next);
+            }
+            endOne();
+        }
+    }
+}
