@@ -174,6 +174,11 @@ class Operation<R> {
         return isAsync;
     }
 
+    /** Returns whether a new write must find room in the {@link WriteWindow}. */
+    boolean needsWindow() {
+        return isAsync;
+    }
+
     final long leftNanos() {
         return timeoutNanos - (stores.runtime.nanoTime() - startNanos);
     }
@@ -195,7 +200,7 @@ class Operation<R> {
                         given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST);
     }
 
-    /** Sends a write. A new asynchronous one must find room in the window. */
+    /** Sends a write. */
     final Step<R> send(
             Write write,
             long leftNanos,
@@ -203,7 +208,7 @@ class Operation<R> {
             Function<DynamoException, Step<R>> otherwise) {
         boolean isRetry = write.attempt().isRetry();
         unconfirmed = write.id();
-        CompletableFuture<WriteResult> sent = isAsync && !isRetry
+        CompletableFuture<WriteResult> sent = needsWindow() && !isRetry
                 ? stores.window.send(
                         leftNanos,
                         left -> bytes.write(key, write, options, left),

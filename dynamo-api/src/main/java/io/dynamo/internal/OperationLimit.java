@@ -55,6 +55,11 @@ public final class OperationLimit {
         return false;
     }
 
+    /** Counts an operation that was rejected before it reached this limit. */
+    public void countShed() {
+        shed.run();
+    }
+
     /** Ends an operation. */
     public void leave() {
         inFlight.decrementAndGet();

@@ -6,7 +6,7 @@ import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import java.util.concurrent.CompletableFuture;
 
-/** Admits the requests of remote clients like the node's own operations, and answers them off the node's threads. */
+/** Counts the requests of remote clients like the node's own operations, and answers them off the node's threads. */
 record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteStore {
 
     @Override
@@ -29,7 +29,12 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
     @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
         Verb verb = write.value() == null ? Verb.DELETE : Verb.PUT;
-        Operation<WriteResult> put = new Operation<>(stores, bytes, name, verb, key, options);
+        Operation<WriteResult> put = new Operation<>(stores, bytes, name, verb, key, options) {
+            @Override
+            boolean needsWindow() {
+                return false; // the transport has admitted it
+            }
+        };
         return put.start(() -> Operation.sendOnce(put, write, leftNanos), stores.runtime.answers());
     }
 

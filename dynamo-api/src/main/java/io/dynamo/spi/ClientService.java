@@ -22,6 +22,9 @@ public interface ClientService {
      */
     ByteStore store(String name);
 
+    /** Counts a call that the transport has refused because the node is overloaded. */
+    void countShed();
+
     /** Creates an id for a write of a client that sent none. */
     WriteId newWriteId();
 

@@ -37,6 +37,11 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
+    public void countShed() {
+        core.limit().countShed();
+    }
+
+    @Override
     public WriteId newWriteId() {
         return stores.newWriteId();
     }

@@ -4,6 +4,7 @@ import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.ClusterView;
 import io.dynamo.api.Health;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.config.NodeSettings;
@@ -164,7 +165,12 @@ public final class NodeCore {
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(lane, result, Outcome.NOT_APPLIED, () -> lane.coordinator().get(policy, placed, plan, result));
+            runOn(
+                    lane,
+                    plan.timeoutNanos(),
+                    result,
+                    Outcome.NOT_APPLIED,
+                    () -> lane.coordinator().get(policy, placed, plan, result));
         }
         return result;
     }
@@ -181,7 +187,12 @@ public final class NodeCore {
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(lane, result, Outcome.UNKNOWN, () -> lane.coordinator().put(policy, placed, command, plan, result));
+            runOn(
+                    lane,
+                    plan.timeoutNanos(),
+                    result,
+                    Outcome.UNKNOWN,
+                    () -> lane.coordinator().put(policy, placed, command, plan, result));
         }
         return result;
     }
@@ -210,6 +221,7 @@ public final class NodeCore {
         if (isOpen(result)) {
             runOn(
                     lane,
+                    plan.timeoutNanos(),
                     result,
                     Outcome.NOT_APPLIED,
                     () -> lane.coordinator().keys(policy, partition, after, plan, result));
@@ -217,11 +229,23 @@ public final class NodeCore {
         return result;
     }
 
-    /** Begins a request on a lane. If that throws, the request fails too, so that its caller does not wait forever. */
-    private static void runOn(NodeLane lane, CompletableFuture<?> result, Outcome outcome, Runnable request) {
+    /**
+     * Begins a request on a lane, unless its timeout passes while it waits there. If beginning throws, the request fails
+     * too, so that its caller does not wait forever.
+     */
+    private void runOn(
+            NodeLane lane, long timeoutNanos, CompletableFuture<?> result, Outcome outcome, Runnable request) {
+        long queuedNanos = runtime().nanoTime();
         lane.lane().executeOwn(() -> {
             try {
-                request.run();
+                if (runtime().nanoTime() - queuedNanos > Math.max(0, timeoutNanos)) {
+                    limit.countShed();
+                    result.completeExceptionally(new OverloadedException(
+                            "the timeout passed before the node could begin the request: retry later",
+                            OperationLimit.RETRY_AFTER));
+                } else {
+                    request.run();
+                }
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(new UnavailableException("the node stopped: " + e, outcome, null, e));
                 throw e;

@@ -64,7 +64,7 @@ final class ReferenceText {
                     "transport.grpc.clients",
                     "true",
                     "Whether the same port serves clients outside the cluster (dynamo.v1.KeyValue and Admin)."),
-            List.of("transport.grpc.io-threads", "1", "Event loops of this node."),
+            List.of("transport.grpc.io-threads", "1", "Event loops for members, and as many for clients."),
             List.of("transport.grpc.queue-frames", "65536", "Maximum number of frames waiting for one peer."),
             List.of(
                     "transport.grpc.queue-bytes",

@@ -17,6 +17,7 @@ import io.dynamo.api.WriteIdException;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.OperationLimit;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -39,6 +40,12 @@ public final class ErrorMapper {
 
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    private static final OverloadedException NO_TURN = new OverloadedException(
+            "the node is overloaded, and has not begun this request: retry later", OperationLimit.RETRY_AFTER);
+
+    // Built once, as an overloaded node sends it more often than anything else.
+    private static final StatusRuntimeException NOT_BEGUN = ofRead(NO_TURN);
 
     private ErrorMapper() {}
 
@@ -82,6 +89,33 @@ public final class ErrorMapper {
             failure.setKind(Kind.KIND_DEFECT);
         }
         return status(cause, failure.setWriteId(ApiMapper.writeId(name.id())).build());
+    }
+
+    /** Returns the error for a read that an overloaded node has not begun. */
+    public static StatusRuntimeException notBegun() {
+        // gRPC changes the trailers that it sends.
+        Metadata trailers = new Metadata();
+        trailers.merge(Objects.requireNonNull(NOT_BEGUN.getTrailers()));
+        return new Refusal(NOT_BEGUN.getStatus(), trailers);
+    }
+
+    /** Returns the error for a write that an overloaded node has not begun. Only that of a retry contains the id. */
+    public static StatusRuntimeException notBegun(Option.Id name) {
+        return name.repeated() ? ofWrite(NO_TURN, name, false) : notBegun();
+    }
+
+    /** An error without a stack trace, which would cost more than the rest of a refusal. */
+    private static final class Refusal extends StatusRuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Refusal(Status status, Metadata trailers) {
+            super(status, trailers);
+        }
+
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
     }
 
     private static StatusRuntimeException status(Throwable cause, Failure failure) {

@@ -1,6 +1,7 @@
 package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.dynamo.api.Option;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.mapping.ApiMapper;
@@ -13,6 +14,7 @@ import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
@@ -24,9 +26,11 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,29 +40,52 @@ import org.jspecify.annotations.Nullable;
 final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     private final RemoteServices services;
+    private final Admission admission;
 
-    KeyValueService(RemoteServices services) {
+    KeyValueService(RemoteServices services, Admission admission) {
         this.services = services;
+        this.admission = admission;
     }
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-        read(answer, request.getCluster(), node -> {
+        read(request, request.getOptions(), answer, call -> {
+            ClientService node = services.node(request.getCluster());
             ByteStore store = node.store(request.getStore());
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
-            return store.get(request.getKey(), options, store.timeoutNanos(options, false))
+            return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
+        });
+    }
+
+    @Override
+    public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
+        read(request, request.getOptions(), answer, call -> {
+            ClientService node = services.node(request.getCluster());
+            ByteStore store = node.store(request.getStore());
+            RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
+            return store.keys(
+                            request.getPage().toByteArray(),
+                            options,
+                            call.leftNanos(store.timeoutNanos(options, false)))
+                    .thenApply(page -> KeysResponse.newBuilder()
+                            .addAllKeys(page.keys())
+                            .setNextPage(ByteString.copyFrom(page.next()))
+                            .setRing(node.ringDigest())
+                            .build());
         });
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<WriteResponse> answer) {
         write(
-                answer,
-                request.getCluster(),
+                request,
+                request.getOptions(),
                 request.getName(),
-                (node, name) -> write(
-                        node.store(request.getStore()),
+                answer,
+                (call, name) -> write(
+                        call,
+                        services.node(request.getCluster()).store(request.getStore()),
                         request.getKey(),
                         request.getValue().toByteArray(),
                         request.getSeen(),
@@ -69,11 +96,13 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> answer) {
         write(
-                answer,
-                request.getCluster(),
+                request,
+                request.getOptions(),
                 request.getName(),
-                (node, name) -> write(
-                        node.store(request.getStore()),
+                answer,
+                (call, name) -> write(
+                        call,
+                        services.node(request.getCluster()).store(request.getStore()),
                         request.getKey(),
                         null,
                         request.getSeen(),
@@ -82,51 +111,52 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     }
 
     private static CompletionStage<WriteResult> write(
-            ByteStore store, String key, byte @Nullable [] value, Seen seen, WriteOptions given, Option.Id name) {
+            AdmittedCall call,
+            ByteStore store,
+            String key,
+            byte @Nullable [] value,
+            Seen seen,
+            WriteOptions given,
+            Option.Id name) {
         RequestOptions options =
                 RequestOptions.of(value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
         Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
         Write write = new Write(value, ApiMapper.context(seen), options.expiry(), name.id(), attempt);
-        return store.write(key, write, options, store.timeoutNanos(options, true));
+        return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
     }
 
-    @Override
-    public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
-        read(answer, request.getCluster(), node -> {
-            ByteStore store = node.store(request.getStore());
-            RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
-            return store.keys(request.getPage().toByteArray(), options, store.timeoutNanos(options, false))
-                    .thenApply(page -> KeysResponse.newBuilder()
-                            .addAllKeys(page.keys())
-                            .setNextPage(ByteString.copyFrom(page.next()))
-                            .setRing(node.ringDigest())
-                            .build());
-        });
-    }
+    private <A> void read(
+            MessageLite request,
+            ReadOptions options,
+            StreamObserver<A> answer,
+            Function<AdmittedCall, CompletionStage<A>> work) {
+        admission.offer(new AdmittedCall(admission, request, options.getTimeoutMillis()) {
+            @Override
+            CompletionStage<?> serve() {
+                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        answer.onNext(done);
+                        answer.onCompleted();
+                    } else {
+                        answer.onError(ErrorMapper.ofRead(failure));
+                    }
+                });
+            }
 
-    private <A> void read(StreamObserver<A> answer, String cluster, Function<ClientService, CompletionStage<A>> call) {
-        CompletionStage<A> stage;
-        try {
-            stage = call.apply(services.node(cluster));
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofRead(e));
-            return;
-        }
-        var unused = stage.whenComplete((done, failure) -> {
-            if (failure == null) {
-                answer.onNext(done);
-                answer.onCompleted();
-            } else {
-                answer.onError(ErrorMapper.ofRead(failure));
+            @Override
+            public void refuse() {
+                services.countShed();
+                answer.onError(ErrorMapper.notBegun());
             }
         });
     }
 
     private void write(
-            StreamObserver<WriteResponse> answer,
-            String cluster,
+            MessageLite request,
+            WriteOptions options,
             WriteName given,
-            BiFunction<ClientService, Option.Id, CompletionStage<WriteResult>> call) {
+            StreamObserver<WriteResponse> answer,
+            BiFunction<AdmittedCall, Option.Id, CompletionStage<WriteResult>> work) {
         Option.Id name;
         try {
             name = ApiMapper.named(given, services::newWriteId);
@@ -135,29 +165,38 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             answer.onError(ErrorMapper.ofRead(e));
             return;
         }
-        CompletionStage<WriteResult> stage;
-        ClientService node;
-        try {
-            node = services.node(cluster);
-            stage = call.apply(node, name);
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofWrite(e, name, false));
-            return;
-        }
-        var unused = stage.whenComplete((result, failure) -> {
-            if (failure != null) {
-                answer.onError(ErrorMapper.ofWrite(failure, name, false));
-            } else {
-                answer(answer, node, name, result);
+        admission.offer(new AdmittedCall(admission, request, options.getTimeoutMillis()) {
+            @Override
+            CompletionStage<?> serve() {
+                return attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        answer(answer, name, result);
+                    } else {
+                        answer.onError(ErrorMapper.ofWrite(failure, name, false));
+                    }
+                });
+            }
+
+            @Override
+            public void refuse() {
+                services.countShed();
+                answer.onError(ErrorMapper.notBegun(name));
             }
         });
     }
 
-    private static void answer(
-            StreamObserver<WriteResponse> answer, ClientService node, Option.Id name, WriteResult result) {
+    private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answer(StreamObserver<WriteResponse> answer, Option.Id name, WriteResult result) {
         WriteResponse response;
         try {
-            response = ApiMapper.result(result, node.ringDigest());
+            response = ApiMapper.result(result, services.node().ringDigest());
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofWrite(e, name, true));
             return;

@@ -4,10 +4,13 @@ import io.dynamo.api.Health;
 import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
 import io.dynamo.spi.ClientService;
-import io.grpc.BindableService;
 import io.grpc.Context;
+import io.grpc.ServerServiceDefinition;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin} of one node. */
@@ -16,21 +19,35 @@ public final class RemoteServices {
     /** The names in the certificate of a caller that asks for a change of the cluster. Not set without TLS. */
     public static final Context.Key<List<String>> CALLER = Context.key("names in the caller's certificate");
 
+    /** Refusals that leave together cost less. */
+    private static final long REFUSAL_INTERVAL_MILLIS = 20;
+
+    /** Waiting calls may fill this part of the heap. */
+    private static final int HEAP_PARTS = 16;
+
     private final List<String> admins;
+    private final Admission admission;
     private volatile @Nullable ClientService service;
 
     /**
      * Creates the services. They refuse every call until {@link #open}.
      *
      * @param admins with TLS, the names in certificates that may change the cluster, besides those of its members
+     * @param timer refuses the calls that have waited too long
      */
-    public RemoteServices(List<String> admins) {
+    public RemoteServices(List<String> admins, ScheduledExecutorService timer) {
+        Executor later = task -> {
+            var unused = timer.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        };
+        this.admission =
+                new Admission(System::nanoTime, later, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
         this.admins = admins;
     }
 
     /** Returns the services, to be added to a gRPC server. */
-    public List<BindableService> services() {
-        return List.of(new KeyValueService(this), new AdminService(this));
+    public List<ServerServiceDefinition> services() {
+        return List.of(
+                AdmittedCall.enabledFor(new KeyValueService(this, admission)), new AdminService(this).bindService());
     }
 
     /** Starts serving clients. */
@@ -88,5 +105,12 @@ public final class RemoteServices {
 
     WriteId newWriteId() {
         return node().newWriteId();
+    }
+
+    void countShed() {
+        ClientService open = service;
+        if (open != null) {
+            open.countShed();
+        }
     }
 }

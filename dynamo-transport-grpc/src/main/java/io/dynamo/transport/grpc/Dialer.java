@@ -65,7 +65,7 @@ final class Dialer {
     ManagedChannel dial(Address to, EventLoop loop) {
         NettyChannelBuilder builder = builder(to)
                 .eventLoopGroup(loop)
-                .channelType(loops.clientChannel(), InetSocketAddress.class)
+                .channelFactory(loops::memberConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         settings.connectTimeout().toMillis())
                 .flowControlWindow(WINDOW_BYTES)

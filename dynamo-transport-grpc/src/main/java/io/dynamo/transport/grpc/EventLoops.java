@@ -1,7 +1,10 @@
 package io.dynamo.transport.grpc;
 
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
@@ -15,40 +18,70 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Owns the threads on which a node sends and receives everything. */
+/**
+ * Owns the threads on which a node sends and receives everything. Members and clients have separate ones, so that the
+ * traffic of members never waits behind that of clients. A thread starts with its first connection.
+ */
 final class EventLoops {
 
     private static final long CLOSE_MILLIS_MAX = 800;
 
     private final boolean epoll = Epoll.isAvailable();
-    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoopGroup members;
+    private final EventLoopGroup clients;
 
     EventLoops(String node, int threads) {
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         // Netty's own factory, because its threads have faster access to their buffer caches.
-        group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("dynamo-grpc-" + node, true), io);
+        members = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("dynamo-grpc-" + node, true), io);
+        clients =
+                new MultiThreadIoEventLoopGroup(
+                        threads, new DefaultThreadFactory("dynamo-grpc-" + node + "-clients", true), io) {
+                    @Override
+                    public ChannelFuture register(Channel connection) {
+                        return ConnectionSorter.isMember(connection)
+                                ? members.register(connection)
+                                : super.register(connection);
+                    }
+                };
     }
 
-    MultiThreadIoEventLoopGroup group() {
-        return group;
+    /** Makes a server listen on these threads. */
+    NettyServerBuilder carry(NettyServerBuilder server) {
+        return server.bossEventLoopGroup(members).workerEventLoopGroup(clients).channelFactory(() -> {
+            ServerChannel listener = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+            listener.pipeline().addLast(new ConnectionSorter());
+            return listener;
+        });
     }
 
+    /** Returns an event loop for the traffic of members. */
     EventLoop next() {
-        return group.next();
+        return members.next();
     }
 
-    Class<? extends Channel> clientChannel() {
-        return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+    /** Returns the timer for work on behalf of clients. */
+    ScheduledExecutorService clientTimer() {
+        return clients;
     }
 
-    Class<? extends ServerChannel> serverChannel() {
-        return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    /** Creates the socket of a connection to another member. */
+    Channel memberConnection() {
+        Channel connection = epoll ? new EpollSocketChannel() : new NioSocketChannel();
+        connection.pipeline().addLast(ConnectionSorter.memberMark());
+        return connection;
     }
 
     /** Returns whether the caller runs on one of these threads. */
     boolean isCurrent() {
+        return isCurrent(members) || isCurrent(clients);
+    }
+
+    private static boolean isCurrent(EventLoopGroup group) {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
                 return true;
@@ -62,11 +95,17 @@ final class EventLoops {
      * one of these threads.
      */
     void close() {
-        Future<?> ended = group.shutdownGracefully(0, CLOSE_MILLIS_MAX / 2, TimeUnit.MILLISECONDS);
+        List<Future<?>> ends = List.of(shutDown(members), shutDown(clients));
         try {
-            ended.await(CLOSE_MILLIS_MAX);
+            for (Future<?> end : ends) {
+                end.await(CLOSE_MILLIS_MAX / 2);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static Future<?> shutDown(EventLoopGroup group) {
+        return group.shutdownGracefully(0, CLOSE_MILLIS_MAX / 2, TimeUnit.MILLISECONDS);
     }
 }

@@ -42,7 +42,11 @@ final class GrpcEndpoint {
         limit(CHANNELS, Level.SEVERE);
     }
 
-    private static final int CALLS_PER_CONNECTION_MAX = 1_024;
+    /**
+     * More than the calls of one connection that may run and wait. Further ones would queue up at the client, oldest
+     * first, and arrive too late.
+     */
+    private static final int CALLS_PER_CONNECTION_MAX = 2_048;
 
     /**
      * Each call whose deadline expires at the client resets its stream. So the limit must lie far above the calls that
@@ -51,7 +55,7 @@ final class GrpcEndpoint {
     private static final int RESETS_MAX = 20_000;
 
     private static final int RESETS_WINDOW_SECONDS = 1;
-    private static final int HANDSHAKE_SECONDS_MAX = 5;
+    static final int HANDSHAKE_SECONDS_MAX = 5;
     /**
      * Half of gRPC's shortest keepalive interval, so that no caller is refused because its pings are slightly early.
      */
@@ -88,8 +92,8 @@ final class GrpcEndpoint {
         this.identity = identity;
         credentials = new Credentials(settings.tls(), log, callers);
         frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
-        clients = new RemoteServices(settings.tls().admins());
         loops = new EventLoops(identity.node(), settings.ioThreads());
+        clients = new RemoteServices(settings.tls().admins(), loops.clientTimer());
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
         dialer = new Dialer(settings, identity, protocol, loops, credentials, slow, receiver);
@@ -185,9 +189,6 @@ final class GrpcEndpoint {
     private Server server() {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(settings.bind(), settings.port()), credentials.server())
-                .bossEventLoopGroup(loops.group())
-                .workerEventLoopGroup(loops.group())
-                .channelType(loops.serverChannel())
                 .directExecutor()
                 .addService(ServerServiceDefinition.builder(frameStreamService.service())
                         .addMethod(frameStreamService.frames(), frames)
@@ -201,10 +202,9 @@ final class GrpcEndpoint {
         if (settings.clients()) {
             updateHealth();
             clients.services()
-                    .forEach(service -> builder.addService(
-                            MalformedRequests.refusedBy(CallerNames.passedTo(service.bindService()))));
+                    .forEach(service -> builder.addService(MalformedRequests.refusedBy(CallerNames.passedTo(service))));
         }
-        return harden(builder).build();
+        return harden(loops.carry(builder)).build();
     }
 
     private NettyServerBuilder harden(NettyServerBuilder builder) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param bind the address to listen on; {@code host} if not set
  * @param port the port to listen on; 0 lets the system choose
  * @param clients whether clients outside the cluster are served
- * @param ioThreads the number of event loops
+ * @param ioThreads the number of event loops for members, and of those for clients
  * @param queueFramesMax the number of frames that may be queued for one peer
  * @param queueBytesMax the number of bytes that may be queued for one peer, and so the largest frame
  * @param keepalive the time without traffic after which a connection is tested with a ping

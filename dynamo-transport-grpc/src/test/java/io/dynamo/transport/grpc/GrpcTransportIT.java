@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -93,32 +94,39 @@ class GrpcTransportIT {
     }
 
     @Test
-    void send_toAStalledReceiver_isBoundedInBytes() throws Exception {
+    void send_twoGibibytesToAStalledReceiver_holdsFewAndDeliversThemLater() throws Exception {
         CountDownLatch stalled = new CountDownLatch(1);
-        try (GrpcTransport from = GrpcTransports.open("red", "a", "queue-bytes", "1MiB");
-                GrpcTransport slow = GrpcTransports.open("red", "b", "queue-bytes", "64KiB")) {
+        CountDownLatch released = new CountDownLatch(1);
+        AtomicLong received = new AtomicLong();
+        try (GrpcTransport from = GrpcTransports.open("red", "a");
+                GrpcTransport slow = GrpcTransports.open("red", "b")) {
             from.start(frame -> {});
             Address to = slow.start(frame -> {
+                stalled.countDown();
                 try {
-                    stalled.await(30, TimeUnit.SECONDS);
+                    released.await(30, TimeUnit.SECONDS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 }
+                received.addAndGet(frame.bytes().length);
             });
             byte[] frame = new byte[16 << 10];
-            long accepted = 0;
-            long lastAccepted = System.nanoTime();
-            while (System.nanoTime() - lastAccepted < TimeUnit.MILLISECONDS.toNanos(700)) {
-                if (from.send(to, Frame.of(frame))) {
-                    accepted += frame.length;
-                    lastAccepted = System.nanoTime();
-                } else {
-                    Thread.sleep(5);
+            assertThat(from.send(to, Frame.of(frame))).isTrue();
+            assertThat(stalled.await(15, TimeUnit.SECONDS)).isTrue();
+
+            long accepted = frame.length;
+            for (long offered = 0; offered < 2L << 30; offered += frame.length) {
+                accepted += from.send(to, Frame.of(frame)) ? frame.length : 0;
+                if (offered % (16 << 20) == 0) {
+                    Thread.sleep(5); // lets the event loop take all that it can
                 }
             }
-            // The bound covers our queue, the stream's window and gRPC's unwritten buffer.
-            assertThat(accepted).isBetween(1L << 20, 4L << 20);
-            stalled.countDown();
+            released.countDown();
+
+            // The bound covers our queue of 16 MiB, the stream's window and gRPC's unwritten buffer.
+            assertThat(accepted).isBetween(16L << 20, 18L << 20);
+            long all = accepted;
+            Awaitility.await().until(() -> received.get() == all);
         }
     }
 

@@ -1,8 +1,12 @@
 package io.dynamo.testkit.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
@@ -111,6 +115,27 @@ class LaneQueueTest {
             assertThat(cluster.node(coordinator).figures().dropped()).isEqualTo(2 * SENT - (QUEUE - 1));
             cluster.repair(key);
             assertThat(cluster.values("a", key)).hasSize(SENT);
+        }
+    }
+
+    @Test
+    void write_timeoutPassesInTheQueue_isNotBegun() {
+        try (TestCluster cluster = cluster(1)) {
+            List<CompletionStage<WriteResult>> puts = new ArrayList<>();
+            cluster.engine("a").duringNextRead(() -> {
+                puts.add(cluster.text("a").async().put("k", "v", Context.none(), Option.timeout(Duration.ofMillis(5))));
+                cluster.time.run(Duration.ofMillis(6));
+            });
+            cluster.held("a", cluster.keyNextTo("k"));
+
+            cluster.time.run(Duration.ofMillis(5));
+
+            assertThatThrownBy(() -> puts.get(0).toCompletableFuture().getNow(null))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            OverloadedException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+            assertThat(cluster.text("a").get("k").value()).isEmpty();
         }
     }
 

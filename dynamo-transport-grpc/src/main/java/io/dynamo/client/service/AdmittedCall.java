@@ -1,0 +1,100 @@
+package io.dynamo.client.service;
+
+import com.google.protobuf.MessageLite;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.internal.Failures;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** A unary gRPC call that passes the {@link Admission}. Thread: created in the call's context; then any. */
+abstract class AdmittedCall implements Admission.Call {
+
+    private static final Context.Key<Object> CONNECTION = Context.key("the caller's address");
+
+    /** Well below the time for which a node accepts the id of a write. */
+    private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /** What gRPC holds for an open call, besides its request. */
+    private static final int CALL_BYTES = 2 << 10;
+
+    private final Admission admission;
+    private final Context context = Context.current();
+    private final Object connection = CONNECTION.get();
+    private final long arrivedNanos = System.nanoTime();
+    private final long bytes;
+    private final long limitNanos;
+    private long leftNanos = Long.MAX_VALUE;
+
+    /** {@code timeoutMillis} is that of the request's options, unsigned; 0 if it has none. */
+    AdmittedCall(Admission admission, MessageLite request, int timeoutMillis) {
+        Deadline deadline = context.getDeadline();
+        this.admission = admission;
+        this.bytes = CALL_BYTES + (long) request.getSerializedSize();
+        this.limitNanos = Math.min(
+                deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS),
+                timeoutMillis == 0
+                        ? Long.MAX_VALUE
+                        : TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(timeoutMillis)));
+    }
+
+    /** Returns a service whose calls know their connection. */
+    static ServerServiceDefinition enabledFor(BindableService service) {
+        return ServerInterceptors.intercept(service, new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                Object caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+                return Contexts.interceptCall(Context.current().withValue(CONNECTION, caller), call, headers, next);
+            }
+        });
+    }
+
+    /** Does the work and answers the client; never throws. The stage fails if the work does. */
+    abstract CompletionStage<?> serve();
+
+    /** Returns how much of a request's timeout the work may use: waiting counts towards the limits that its caller set. */
+    final long leftNanos(long timeoutNanos) {
+        leftNanos = Math.max(1, Math.min(timeoutNanos, limitNanos - (System.nanoTime() - arrivedNanos)));
+        return leftNanos;
+    }
+
+    @Override
+    public final Object connection() {
+        return connection;
+    }
+
+    @Override
+    public final long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public final long patienceNanos() {
+        return Math.min(PATIENCE_NANOS_MAX, limitNanos / 4 * 3);
+    }
+
+    @Override
+    public final void begin() {
+        if (context.isCancelled()) {
+            admission.ended(false);
+            return;
+        }
+        long startNanos = System.nanoTime();
+        context.run(() -> {
+            var unused = serve().whenComplete(
+                            (done, failure) -> admission.ended(System.nanoTime() - startNanos > leftNanos / 4
+                                    || failure != null && Failures.unwrap(failure) instanceof OverloadedException));
+        });
+    }
+}

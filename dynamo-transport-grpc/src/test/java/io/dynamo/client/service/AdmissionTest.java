@@ -1,0 +1,192 @@
+package io.dynamo.client.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The admission of clients' calls, under a virtual clock that counts milliseconds. */
+class AdmissionTest {
+
+    private static final long BYTES_MAX = 100_000;
+
+    private final List<Runnable> timers = new ArrayList<>();
+    private final Deque<Call> running = new ArrayDeque<>();
+    private final List<Call> refused = new ArrayList<>();
+    private long now;
+    private final Admission admission = new Admission(() -> now, timers::add, BYTES_MAX);
+
+    @Test
+    void offer_noTimeLeft_isRefusedThoughThereIsRoom() {
+        Call late = offer("a", 0, 1);
+
+        assertThat(refused).containsExactly(late);
+        assertThat(running).isEmpty();
+    }
+
+    @Test
+    void waitingCall_getsNoTurn_isRefusedWhenItsTimeIsOverAndNeverBegun() {
+        fill();
+        Call call = offer("a", 100, 1);
+        now = 99;
+        runTimers();
+        assertThat(refused).isEmpty();
+
+        now = 100;
+        admission.ended(false);
+        runTimers();
+
+        assertThat(running).isEmpty();
+        assertThat(refused).containsExactly(call);
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void turns_goRoundTheConnections_toTheCallWithTheMostTimeLeft() {
+        fill();
+        Call oldest = offer("flood", 100, 1);
+        Call single = offer("polite", 100, 1);
+        now++;
+        Call middle = offer("flood", 100, 1);
+        now++;
+        Call newest = offer("flood", 100, 1);
+
+        for (int i = 0; i < 4; i++) {
+            admission.ended(false);
+        }
+
+        assertThat(running).containsExactly(newest, single, middle, oldest);
+    }
+
+    @Test
+    void offer_tooManyCallsOfAConnection_refusesItsOldest() {
+        fill();
+        offer("polite", 100, 1);
+        Call oldest = offer("flood", 100, 1);
+
+        for (int i = 0; i < Admission.WAITING_PER_CONNECTION_MAX; i++) {
+            offer("flood", 100, 1);
+        }
+
+        assertThat(refused).containsExactly(oldest);
+    }
+
+    @Test
+    void offer_tooManyBytes_refusesTheOldestCalls() {
+        fill();
+        Call first = offer("a", 100, BYTES_MAX / 2);
+        Call second = offer("b", 100, BYTES_MAX / 2);
+        assertThat(refused).isEmpty();
+
+        offer("c", 100, BYTES_MAX);
+
+        assertThat(refused).containsExactly(first, second);
+    }
+
+    /** The node serves its calls in order, at a fixed rate. Callers wait for 2 s, and 250 ms are slow. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 200, 2_000})
+    void tenTimesThePeak_allWorkIsUseful_andCallsSucceedAgainAfterwards(int peak) {
+        serve(peak, 10 * peak, 5);
+        assertThat(serve(peak, 10 * peak, 10)).isEqualTo(10 * peak);
+
+        serve(peak, peak / 2, 5);
+        refused.clear();
+
+        assertThat(serve(peak, peak / 2, 10)).isEqualTo(5 * peak);
+        assertThat(refused).isEmpty();
+    }
+
+    @Test
+    void limit_fastCallsWhileOthersWait_growsToItsMaximum() {
+        for (int i = 0; i < 10 * Admission.RUNNING_MAX; i++) {
+            offer("a", 100, 1);
+            offer("a", 100, 1);
+            running.remove();
+            admission.ended(false);
+        }
+
+        assertThat(running).hasSize(Admission.RUNNING_MAX);
+    }
+
+    /** Returns how many calls ended before their deadline. */
+    private int serve(int peak, int offered, int seconds) {
+        int useful = 0;
+        for (long end = now + 1_000L * seconds; now < end; now++) {
+            for (long call = now * offered / 1_000; call < (now + 1) * offered / 1_000; call++) {
+                offer("c" + call % 24, 1_500, 1);
+            }
+            for (long i = now * peak / 1_000; i < (now + 1) * peak / 1_000 && !running.isEmpty(); i++) {
+                Call done = running.remove();
+                useful += now - done.arrived < 2_000 ? 1 : 0;
+                admission.ended(now - done.begun > 250);
+            }
+            runTimers();
+        }
+        return useful;
+    }
+
+    private void fill() {
+        for (int i = 0; i < Admission.RUNNING_FIRST; i++) {
+            offer("earlier", 100, 1);
+        }
+        running.clear();
+    }
+
+    private void runTimers() {
+        List<Runnable> due = List.copyOf(timers);
+        timers.clear();
+        due.forEach(Runnable::run);
+    }
+
+    private Call offer(String connection, long patience, long bytes) {
+        Call call = new Call(connection, patience, bytes);
+        admission.offer(call);
+        return call;
+    }
+
+    private final class Call implements Admission.Call {
+        private final String connection;
+        private final long patience;
+        private final long bytes;
+        private final long arrived = now;
+        private long begun;
+
+        Call(String connection, long patience, long bytes) {
+            this.connection = connection;
+            this.patience = patience;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public Object connection() {
+            return connection;
+        }
+
+        @Override
+        public long bytes() {
+            return bytes;
+        }
+
+        @Override
+        public long patienceNanos() {
+            return patience;
+        }
+
+        @Override
+        public void begin() {
+            begun = now;
+            running.add(this);
+        }
+
+        @Override
+        public void refuse() {
+            refused.add(this);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.dynamo.transport.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Health;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.WriteId;
+import io.dynamo.client.mapping.ApiMapper;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.Seen;
+import io.dynamo.client.proto.WriteOptions;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ClientService;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** Clients that flood a node cost it little, and do not delay its members. */
+class OverloadIT {
+
+    private static final int CALLS = 200;
+
+    @Test
+    void framesOfMembers_whileAClientHoldsItsEventLoop_arrive() throws Exception {
+        CountDownLatch held = new CountDownLatch(1);
+        CountDownLatch released = new CountDownLatch(1);
+        try (GrpcTransport member = GrpcTransports.open("red", "a");
+                GrpcTransport node = GrpcTransports.open("red", "b")) {
+            Traffic traffic = new Traffic();
+            member.start(frame -> {});
+            Address address = node.start(traffic);
+            node.serve(service(
+                    () -> {
+                        held.countDown();
+                        released.await();
+                        throw new IllegalStateException("released");
+                    },
+                    new AtomicInteger()));
+            ManagedChannel client = channel(address);
+            try {
+                var unused = KeyValueGrpc.newFutureStub(client).get(GetRequest.getDefaultInstance());
+                held.await();
+
+                traffic.arrivesFrom(member, address);
+            } finally {
+                released.countDown();
+                client.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void calls_whileTheNodeFinishesNone_areRefusedWithoutBeingBegun() throws Exception {
+        AtomicInteger begun = new AtomicInteger();
+        AtomicInteger shed = new AtomicInteger();
+        ByteStore stalled = proxy(ByteStore.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("timeoutNanos")) {
+                return 1_000_000_000L;
+            }
+            begun.incrementAndGet();
+            return new CompletableFuture<>();
+        });
+        try (GrpcTransport node = GrpcTransports.open("red", "b")) {
+            ManagedChannel client = channel(node.start(frame -> {}));
+            node.serve(service(() -> stalled, shed));
+            try {
+                for (int i = 0; i < CALLS; i++) {
+                    var unused = KeyValueGrpc.newFutureStub(client).put(put(false));
+                }
+                Awaitility.await().until(() -> begun.get() + shed.get() == CALLS);
+                assertThat(begun.get()).isLessThan(CALLS / 2);
+
+                assertRefused(client, put(false), Outcome.NOT_APPLIED);
+                assertRefused(client, put(true), Outcome.UNKNOWN);
+            } finally {
+                client.shutdownNow();
+            }
+        }
+    }
+
+    private static void assertRefused(ManagedChannel client, PutRequest put, Outcome outcome) {
+        assertThatThrownBy(() -> KeyValueGrpc.newBlockingStub(client).put(put))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED")
+                .satisfies(e -> assertThat(ErrorMapper.outcome(ErrorMapper.failureOf(e)))
+                        .isEqualTo(outcome));
+    }
+
+    private static PutRequest put(boolean repeated) {
+        return PutRequest.newBuilder()
+                .setKey("k")
+                .setSeen(Seen.newBuilder().setBlind(true))
+                .setName(ApiMapper.name(new WriteId(1, 1), repeated))
+                .setOptions(WriteOptions.newBuilder().setTimeoutMillis(20))
+                .build();
+    }
+
+    private static ManagedChannel channel(Address to) {
+        return Grpc.newChannelBuilderForAddress(to.host(), to.port(), InsecureChannelCredentials.create())
+                .build();
+    }
+
+    private static ClientService service(Callable<ByteStore> store, AtomicInteger shed) {
+        return proxy(ClientService.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "store" -> store.call();
+            case "countShed" -> shed.incrementAndGet();
+            case "health" -> new Health("b", true, true, true, List.of(), "");
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
