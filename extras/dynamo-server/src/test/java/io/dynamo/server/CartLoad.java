@@ -41,6 +41,7 @@ final class CartLoad implements AutoCloseable {
     private final Set<String> notApplied = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> acknowledgedBy = new ConcurrentHashMap<>();
     private final Queue<String> refused = new ConcurrentLinkedQueue<>();
+    private volatile List<String> excusedNodes = List.of();
     private volatile long excusedUntilNanos = System.nanoTime();
 
     /**
@@ -77,6 +78,11 @@ final class CartLoad implements AutoCloseable {
         excusedUntilNanos = System.nanoTime() + time.toNanos();
     }
 
+    /** Excuses the refusals of these nodes, and of no others. */
+    void excuse(List<String> ids) {
+        excusedNodes = ids;
+    }
+
     /** Adds one item. Returns false after an excused failure: the test has caused an outage, or stopped these nodes. */
     private boolean add(List<String> ids) {
         int number = next.getAndIncrement();
@@ -103,6 +109,7 @@ final class CartLoad implements AutoCloseable {
             notApplied.add(item);
         }
         running.retainAll(cluster.running());
+        running.removeAll(excusedNodes);
         if (beganNanos - excusedUntilNanos < 0 || ids.stream().noneMatch(running::contains)) {
             return false;
         }
@@ -132,8 +139,9 @@ final class CartLoad implements AutoCloseable {
 
     /** Waits until each of these nodes has acknowledged a few more items. */
     void awaitMoreThrough(String... ids) {
+        Map<String, Integer> before = Map.copyOf(acknowledgedBy);
         for (String id : ids) {
-            int enough = acknowledgedBy.getOrDefault(id, 0) + 5;
+            int enough = before.getOrDefault(id, 0) + 5;
             patiently("writes through " + id).until(() -> acknowledgedBy.getOrDefault(id, 0) >= enough);
         }
     }
@@ -147,11 +155,13 @@ final class CartLoad implements AutoCloseable {
     /** Checks the same after a step of a test, allowing time for the replicas to repair each other. */
     void awaitNothingIsLost(String step) {
         Set<String> expected = Set.copyOf(acknowledged);
+        long beganNanos = System.nanoTime();
         patiently(step)
                 .atMost(FOUND_WITHIN)
                 .ignoreException(StatusRuntimeException.class)
                 .untilAsserted(() -> assertAllFind(expected));
-        report(step);
+        report(step + ", all found after "
+                + Duration.ofNanos(System.nanoTime() - beganNanos).toMillis() + " ms");
     }
 
     private void assertAllFind(Set<String> expected) {
@@ -170,6 +180,7 @@ final class CartLoad implements AutoCloseable {
 
     /** At most this share of the adds was refused without an excuse. */
     void assertRefusedAtMost(double share) {
+        refused.forEach(System.out::println);
         assertThat(refused)
                 .as("refused, beside %d acknowledged", acknowledged.size())
                 .hasSizeLessThanOrEqualTo((int) (acknowledged.size() * share));

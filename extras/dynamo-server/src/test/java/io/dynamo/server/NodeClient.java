@@ -12,11 +12,13 @@ import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.MembersRequest;
 import io.dynamo.client.proto.Membership;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.Seen;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.AbstractStub;
+import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +79,13 @@ final class NodeClient implements AutoCloseable {
 
     Membership members() {
         return limited(AdminGrpc.newBlockingStub(channel)).members(MembersRequest.getDefaultInstance());
+    }
+
+    /** Returns the time on the node's wall clock. */
+    Instant now() {
+        return Instant.ofEpochMilli(limited(AdminGrpc.newBlockingStub(channel))
+                .ring(RingRequest.getDefaultInstance())
+                .getNowMillis());
     }
 
     void awaitHealth(Predicate<HealthResponse> wanted) {

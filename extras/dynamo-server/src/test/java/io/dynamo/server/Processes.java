@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 final class Processes implements Cluster, AutoCloseable {
 
     private final Path directory;
+    private final Machines machines;
     private final List<String> shared;
     private final Set<String> running = new ConcurrentSkipListSet<>();
     private final Map<String, Integer> ports = new ConcurrentSkipListMap<>();
@@ -25,7 +26,12 @@ final class Processes implements Cluster, AutoCloseable {
 
     /** Starts nothing yet. The settings of all nodes are given as {@code NAME=VALUE}. */
     Processes(Path directory, String... shared) {
+        this(directory, Machines.LOOPBACK, shared);
+    }
+
+    Processes(Path directory, Machines machines, String... shared) {
         this.directory = directory;
+        this.machines = machines;
         this.shared = List.of(shared);
     }
 
@@ -34,6 +40,7 @@ final class Processes implements Cluster, AutoCloseable {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < ids.length; i++) {
             members.add("cluster.members." + i + ".id=" + ids[i]);
+            members.add("cluster.members." + i + ".host=" + machines.host(ids[i]));
             members.add("cluster.members." + i + ".port=" + port(ids[i]));
         }
         Stream.of(ids).forEach(id -> configure(id, id, members));
@@ -50,6 +57,7 @@ final class Processes implements Cluster, AutoCloseable {
         List<String> all = new ArrayList<>(shared);
         all.addAll(cluster);
         all.addAll(List.of("node.id=" + id, "transport.grpc.port=" + port(name), "storage.rocksdb.path=" + data(name)));
+        all.add("transport.grpc.host=" + machines.host(name));
         settings.put(name, all);
     }
 
@@ -61,7 +69,9 @@ final class Processes implements Cluster, AutoCloseable {
 
     /** Launches a process with its previous settings and data. */
     ChildProcess launch(String name) {
-        processes.put(name, DynamoJar.start(directory, settings.get(name), "serve"));
+        List<String> command = new ArrayList<>(machines.launcher(name));
+        command.addAll(DynamoJar.command(settings.get(name), "serve"));
+        processes.put(name, new ChildProcess(directory, command));
         return process(name);
     }
 
@@ -107,7 +117,7 @@ final class Processes implements Cluster, AutoCloseable {
     }
 
     String address(String name) {
-        return "127.0.0.1:" + port(name);
+        return machines.host(name) + ":" + port(name);
     }
 
     private int port(String name) {
