@@ -1,7 +1,5 @@
 package io.dynamo.core.replica;
 
-import java.util.TreeMap;
-import java.util.Objects;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
@@ -16,6 +14,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the ids of recent writes that may be retried, so that a retry does not write twice. Confined to the lane. */

@@ -1,11 +1,5 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.spi.WriteBatch;
-import io.dynamo.spi.StorageException;
-import java.util.stream.LongStream;
-import java.util.List;
-import java.util.Arrays;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.WriteId;
@@ -16,7 +10,13 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a repeat of a write comes too late (traps T31), and how ids are deleted. */
