@@ -89,7 +89,7 @@ class ReclaimerIT {
     }
 
     private void open() {
-        engine = (RocksDbStorageEngine) Engines.open(directory);
+        engine = RocksDbStorageEngine.open(new RocksDbSettings(directory, 8 << 20, 64 << 20, 32, 100, 64 << 20, ""));
     }
 
     /** Moves the data from the log to table files. */
