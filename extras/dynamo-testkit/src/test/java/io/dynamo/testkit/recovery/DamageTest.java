@@ -100,8 +100,8 @@ class DamageTest {
 
     @Test
     void storeWithOneCopy_nothingIsDropped() {
-        try (TestCluster cluster = filled(
-                3, "stores.scratch.n", "1", "stores.scratch.r", "1", "stores.scratch.w", "1")) {
+        try (TestCluster cluster =
+                filled(3, "stores.scratch.n", "1", "stores.scratch.r", "1", "stores.scratch.w", "1")) {
             damageFirst(cluster.engine("c"), KeySpace.RECORDS);
             cluster.time.run(REPAIR);
 

@@ -1,0 +1,96 @@
+package io.dynamo.examples.benchmarks;
+
+import java.util.concurrent.atomic.LongAdder;
+import io.dynamo.spi.WriteBatch;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.StorageEngine;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.Durability;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+/** Counts the entries that a node reads and writes, and completes each write before it returns, as virtual time needs. */
+final class CountingEngine implements StorageEngine {
+    private final StorageEngine engine;
+    private final LongAdder entries;
+
+    CountingEngine(StorageEngine engine, LongAdder entries) {
+        this.engine = engine;
+        this.entries = entries;
+    }
+
+    /** Returns the number of records, without counting that as work. */
+    long records() {
+        long records = 0;
+        try (Scan scan = engine.scan(KeySpace.RECORDS, new byte[0], null)) {
+            for (; scan.hasNext(); scan.next()) {
+                records++;
+            }
+        }
+        return records;
+    }
+
+    @Override
+    public byte @Nullable [] get(KeySpace space, byte[] key) {
+        entries.increment();
+        return engine.get(space, key);
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
+        entries.add(batch.changes().size());
+        CompletableFuture<@Nullable StorageException> done = new CompletableFuture<>();
+        // No power fails here, and the time for syncs would be most of the run.
+        engine.write(batch, Durability.BUFFERED, done::complete);
+        completion.accept(done.join());
+    }
+
+    @Override
+    public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        Scan scan = engine.scan(space, from, to);
+        return new Scan() {
+            @Override
+            public boolean hasNext() {
+                return scan.hasNext();
+            }
+
+            @Override
+            public Map.Entry<byte[], byte[]> next() {
+                entries.increment();
+                return scan.next();
+            }
+
+            @Override
+            public void close() {
+                scan.close();
+            }
+        };
+    }
+
+    @Override
+    public void flush() {
+        engine.flush();
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        engine.checkpoint(directory);
+    }
+
+    @Override
+    public long durableSequence() {
+        return engine.durableSequence();
+    }
+
+    @Override
+    public Map<String, Long> statistics() {
+        return engine.statistics();
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+}

@@ -1,0 +1,223 @@
+package io.dynamo.examples.benchmarks;
+
+import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.StandardOpenOption;
+import java.io.File;
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.atomic.LongAdder;
+import io.dynamo.testkit.sim.VirtualHosts;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.PluginConfig;
+import java.nio.file.Path;
+import io.dynamo.api.MemberChange;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.Locale;
+import io.dynamo.api.LocalRecord;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.io.IOException;
+import java.nio.file.Files;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.DynamoConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+/**
+ * Runs a shop for weeks of virtual time, on real nodes with RocksDB and default settings. Its nights are quiet, one node
+ * restarts each day, a fourth node joins after a third of the time, and the first leaves after two thirds.
+ */
+public final class Soak implements AutoCloseable {
+    private static final int N = 3;
+    private static final Duration BETWEEN_VISITS = Duration.ofMinutes(1);
+    private static final Duration BETWEEN_NIGHT_SALES = Duration.ofMinutes(5);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final double MIB = 1 << 20;
+
+    /**
+     * The state of all nodes together at the end of an hour.
+     *
+     * @param deadKeys keys that are deleted or expired, and still have records
+     * @param vector the most entries in the version vector of a product
+     * @param entries how many entries the nodes read and wrote in this hour
+     * @param cpuNanos the CPU time of the nodes in this hour, without RocksDB's own threads
+     */
+    record Hour(
+            int number,
+            long requests,
+            long deadKeys,
+            int vector,
+            long entries,
+            long cpuNanos,
+            long heapBytes,
+            long nativeBytes,
+            long files,
+            long fileBytes) {}
+
+    private record Running(DynamoNode node, CountingEngine engine) {}
+
+    private final Path directory;
+    private final VirtualHosts hosts = new VirtualHosts(1);
+    private final Shop shop = new Shop(hosts);
+    private final Map<String, Running> running = new TreeMap<>();
+    private final LongAdder entries = new LongAdder();
+
+    Soak(Path directory) {
+        this.directory = directory;
+        start("a", "b", "c");
+    }
+
+    /**
+     * Writes a row for each day and measure, for {@link Plot}.
+     *
+     * @param args the number of days, and the CSV file
+     * @throws IOException if a file cannot be written
+     */
+    public static void main(String[] args) throws IOException {
+        Path directory = Files.createTempDirectory("soak");
+        Path file = Files.writeString(Path.of(args[1]), "nodes,day,value,measure\n");
+        try (Soak soak = new Soak(directory)) {
+            int days = Integer.parseInt(args[0]);
+            for (int day = 0; day < days; day++) {
+                List<Hour> hours = new ArrayList<>();
+                for (int hour = day * 24; hour < day * 24 + 24; hour++) {
+                    hours.add(soak.live(hour, days * 24));
+                }
+                Files.write(file, rows(day + 1, hours), StandardOpenOption.APPEND);
+            }
+        } finally {
+            Directories.delete(directory);
+        }
+    }
+
+    /** Returns the peaks of a day, and its work. */
+    private static List<String> rows(int day, List<Hour> hours) {
+        double requests = of(hours, Hour::requests).getSum();
+        Map<String, Double> measures = new LinkedHashMap<>();
+        measures.put("heap (MiB)", of(hours, Hour::heapBytes).getMax() / MIB);
+        measures.put("native memory (MiB)", of(hours, Hour::nativeBytes).getMax() / MIB);
+        measures.put("files", (double) of(hours, Hour::files).getMax());
+        measures.put("disk (MiB)", of(hours, Hour::fileBytes).getMax() / MIB);
+        measures.put("tombstones and expired keys", (double) of(hours, Hour::deadKeys).getMax());
+        measures.put("entries of the longest version vector", (double) of(hours, Hour::vector).getMax());
+        measures.put("entries read and written for each request", of(hours, Hour::entries).getSum() / requests);
+        measures.put("CPU for each request with idle time (ms)", of(hours, Hour::cpuNanos).getSum() / requests / 1e6);
+        return measures.entrySet().stream()
+                .map(one -> String.format(Locale.ROOT, "all nodes,%d,%.2f,%s", day, one.getValue(), one.getKey()))
+                .toList();
+    }
+
+    private static LongSummaryStatistics of(List<Hour> hours, ToLongFunction<Hour> measure) {
+        return hours.stream().mapToLong(measure).summaryStatistics();
+    }
+
+    /** Lives through the next of so many hours, which count from 0. */
+    Hour live(int hour, int hours) throws IOException {
+        long requests = shop.requests();
+        long cpu = THREADS.getCurrentThreadCpuTime();
+        operate(hour, hours);
+        serve(hour);
+        return measure(hour, shop.requests() - requests, THREADS.getCurrentThreadCpuTime() - cpu);
+    }
+
+    static boolean isOpen(int hour) {
+        return hour % 24 >= 7 && hour % 24 < 21;
+    }
+
+    private void operate(int hour, int hours) throws IOException {
+        if (hour % 24 == 12) {
+            String id = node(hour / 24).id();
+            hosts.stop(id);
+            start(id);
+        }
+        if (hour == hours / 3) {
+            start("d");
+        }
+        if (hour == hours * 2 / 3) {
+            hosts.await(node(1).admin().change(MemberChange.leave("a")));
+            hosts.stop("a");
+            running.remove("a");
+            Directories.delete(directory.resolve("a"));
+        }
+    }
+
+    private void serve(int hour) {
+        Duration end = Duration.ofHours(hour + 1L);
+        for (int turn = 0; hosts.now().compareTo(end) < 0; turn++) {
+            if (isOpen(hour)) {
+                shop.visit(node(turn));
+            } else {
+                shop.sell(node(turn));
+            }
+            hosts.runTo(hosts.now().plus(isOpen(hour) ? BETWEEN_VISITS : BETWEEN_NIGHT_SALES));
+        }
+    }
+
+    private DynamoNode node(int turn) {
+        return List.copyOf(running.values()).get(turn % running.size()).node();
+    }
+
+    private void start(String... ids) {
+        for (String id : ids) {
+            Setting path = new Setting(directory.resolve(id).toString(), "the soak");
+            StorageEngine rocks = new RocksDbStorageProvider()
+                    .configure(new PluginConfig("storage.rocksdb", Map.of("path", path)))
+                    .open();
+            CountingEngine engine = new CountingEngine(rocks, entries);
+            running.put(id, new Running(hosts.start(config(id), id.charAt(0), engine), engine));
+        }
+        hosts.runUntil(() -> running.values().stream().allMatch(one -> one.node().health().ready()));
+    }
+
+    private static DynamoConfig config(String id) {
+        DynamoConfig config = DynamoConfig.empty().with("node.id", id);
+        if (id.equals("d")) {
+            return config.with("cluster.seeds.0", "virtual:" + (int) 'b');
+        }
+        for (int i = 0; i < N; i++) {
+            config = config.with("cluster.members." + i + ".id", Character.toString('a' + i))
+                    .with("cluster.members." + i + ".host", "virtual")
+                    .with("cluster.members." + i + ".port", 'a' + i);
+        }
+        return config;
+    }
+
+    private Hour measure(int hour, long requests, long cpuNanos) throws IOException {
+        long work = entries.sumThenReset();
+        long records = 0;
+        long nativeBytes = 0;
+        int vector = 0;
+        for (Running one : running.values()) {
+            records += one.engine().records();
+            Map<String, Long> statistics = one.engine().statistics();
+            nativeBytes += Stream.of("cur.size.all.mem.tables", "estimate.table.readers.mem", "block.cache.bytes")
+                    .mapToLong(statistics::get)
+                    .sum();
+            for (int product = 0; product < Shop.PRODUCTS; product++) {
+                LocalRecord record = hosts.await(one.node().inspect().record("stock", Shop.product(product)));
+                vector = Math.max(vector, record.clock().size() + record.detached().size());
+            }
+        }
+        entries.reset();
+        System.gc();
+        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        LongSummaryStatistics files = files(directory.toFile()).summaryStatistics();
+        return new Hour(hour, requests, records / N - shop.liveKeys(), vector, work, cpuNanos, heap, nativeBytes, files.getCount(), files.getSum());
+    }
+
+    /** Returns the sizes of all files. Unlike {@link Files#walk} it does not mind that RocksDB deletes some meanwhile. */
+    private static LongStream files(File file) {
+        File[] inside = file.listFiles();
+        return inside == null ? LongStream.of(file.length()) : Stream.of(inside).flatMapToLong(Soak::files);
+    }
+
+    @Override
+    public void close() {
+        running.keySet().forEach(hosts::stop);
+    }
+}

@@ -1,0 +1,31 @@
+package io.dynamo.examples.benchmarks;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Tag;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+/** Runs one day of the {@link Soak}, and counts what would grow over a month. */
+@Tag("deep")
+class SoakIT {
+
+    @Test
+    void day_leavesNoDeadKeysBehind_andAQuietHourCostsLittle(@TempDir Path directory) throws IOException {
+        try (Soak soak = new Soak(directory)) {
+            for (int i = 0; i < 24; i++) {
+                Soak.Hour hour = soak.live(i, 24);
+                System.out.println(hour);
+                // A key or two die in a minute.
+                assertThat(hour.deadKeys()).as("dead keys in %s", hour).isBetween(0L, 15L);
+                assertThat(hour.vector()).as("vector entries in %s", hour).isLessThan(12);
+                if (!Soak.isOpen(i)) {
+                    // At rest, the three nodes read twelve entries a second.
+                    assertThat(hour.entries()).as("work in %s", hour).isLessThan(50_000);
+                }
+            }
+            
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.dynamo.testkit.sim;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs nodes with your own settings and storage engines in virtual time, on a network without faults. Unlike
+ * {@link SimulatedCluster} it shortens no interval, so that it shows what weeks do to a real engine.
+ *
+ * <p>A node's address is {@code virtual:PORT}. Use the asynchronous stores of the nodes: a blocking call fails.
+ *
+ * <p>Thread: one.
+ */
+public final class VirtualHosts {
+    private static final Duration LIMIT = Duration.ofMinutes(30);
+    private static final int LANES = 4;
+
+    private final VirtualScheduler scheduler;
+    private final VirtualNetwork network;
+    private final VirtualClock clock = new VirtualClock(0, 0);
+    private final Map<String, Runnable> stops = new TreeMap<>();
+    private int starts;
+
+    /**
+     * Creates a network without nodes.
+     *
+     * @param seed the seed of all random decisions
+     */
+    public VirtualHosts(long seed) {
+        scheduler = new VirtualScheduler(seed);
+        network = new VirtualNetwork(scheduler, SimulationProfile.calm().network());
+    }
+
+    /**
+     * Starts a node. Stop it with {@link #stop}.
+     *
+     * @param engine its engine, which must complete each write before {@link StorageEngine#write} returns
+     */
+    public DynamoNode start(DynamoConfig config, int port, StorageEngine engine) {
+        NodeSettings settings = SettingsReader.read(config).require(List.of());
+        Address address = new Address("virtual", port);
+        if (!settings.cluster().seeds().isEmpty()) {
+            NodeSettings.Member self = new NodeSettings.Member(settings.nodeId(), address, 1, "");
+            settings = settings.with(settings.cluster().with(List.of(self)));
+        }
+        VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock);
+        Transport transport = network.transport(address, runtime);
+        NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
+        NodeCore core = await(NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host));
+        stops.put(settings.nodeId(), () -> {
+            await(core.drain(Duration.ofSeconds(1).toNanos()));
+            runtime.die();
+            transport.close();
+            engine.close();
+        });
+        return new EmbeddedNode(core, () -> {});
+    }
+
+    /** Stops a node cleanly, and closes its engine. */
+    public void stop(String id) {
+        Objects.requireNonNull(stops.remove(id), id).run();
+    }
+
+    /** {@return the virtual time since the start} */
+    public Duration now() {
+        return Duration.ofNanos(scheduler.nowNanos());
+    }
+
+    /** Lets virtual time pass until a moment. */
+    public void runTo(Duration time) {
+        scheduler.runTo(time.toNanos());
+    }
+
+    /**
+     * Lets virtual time pass until a condition holds.
+     *
+     * @throws IllegalStateException if it does not hold within half an hour
+     */
+    public void runUntil(BooleanSupplier condition) {
+        if (!scheduler.runTo(scheduler.nowNanos() + LIMIT.toNanos(), condition)) {
+            throw new IllegalStateException("not done after " + LIMIT + " of virtual time");
+        }
+    }
+
+    /** Lets virtual time pass until an asynchronous call is done, and returns its result. */
+    public <T> T await(CompletionStage<T> stage) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        runUntil(future::isDone);
+        return future.getNow(null);
+    }
+}
