@@ -2,6 +2,7 @@ package io.dynamo.storage.rocksdb;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -20,6 +21,7 @@ final class Scrubber {
     private final Path directory;
     private final NativeDatabase database;
     private final Thread thread;
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
     Scrubber(RocksDbSettings settings, NativeDatabase database) {
         this.directory = settings.database();
@@ -34,7 +36,7 @@ final class Scrubber {
 
     /** Ends the thread, after the file that it is reading. */
     void stop() {
-        thread.interrupt();
+        stopped.countDown();
         Uninterruptibles.await(thread::join);
     }
 
@@ -44,9 +46,13 @@ final class Scrubber {
                 for (String table : tables()) {
                     long startNanos = System.nanoTime();
                     verify(table);
-                    TimeUnit.NANOSECONDS.sleep(REST_PER_WORK * (System.nanoTime() - startNanos));
+                    if (stopped.await(REST_PER_WORK * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS)) {
+                        return;
+                    }
                 }
-                TimeUnit.NANOSECONDS.sleep(PASS_EVERY_NANOS);
+                if (stopped.await(PASS_EVERY_NANOS, TimeUnit.NANOSECONDS)) {
+                    return;
+                }
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

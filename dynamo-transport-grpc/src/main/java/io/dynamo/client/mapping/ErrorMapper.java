@@ -41,10 +41,12 @@ public final class ErrorMapper {
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
+    @SuppressWarnings("StaticAssignmentOfThrowable") // never thrown: only its words are sent
     private static final OverloadedException NO_TURN = new OverloadedException(
             "the node is overloaded, and has not begun this request: retry later", OperationLimit.RETRY_AFTER);
 
     // Built once, as an overloaded node sends it more often than anything else.
+    @SuppressWarnings("StaticAssignmentOfThrowable")
     private static final StatusRuntimeException NOT_BEGUN = ofRead(NO_TURN);
 
     private ErrorMapper() {}

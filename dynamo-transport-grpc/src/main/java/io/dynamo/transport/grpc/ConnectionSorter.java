@@ -65,7 +65,12 @@ final class ConnectionSorter extends ChannelInboundHandlerAdapter {
         public void channelRegistered(ChannelHandlerContext context) {
             if (!isSorted) {
                 timeout = context.executor()
-                        .schedule(() -> context.close(), GrpcEndpoint.HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+                        .schedule(
+                                () -> {
+                                    var unused = context.close();
+                                },
+                                GrpcEndpoint.HANDSHAKE_SECONDS_MAX,
+                                TimeUnit.SECONDS);
                 return;
             }
             // This installs gRPC's handlers, which repeats the event. A decoder that is removed passes its bytes on.

@@ -1,16 +1,17 @@
 package io.dynamo.examples.benchmarks;
 
-import java.util.concurrent.atomic.LongAdder;
-import io.dynamo.spi.WriteBatch;
-import io.dynamo.spi.StorageException;
-import io.dynamo.spi.StorageEngine;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.Durability;
-import java.util.function.Consumer;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** Counts the entries that a node reads and writes, and completes each write before it returns, as virtual time needs. */
 final class CountingEngine implements StorageEngine {
     private final StorageEngine engine;

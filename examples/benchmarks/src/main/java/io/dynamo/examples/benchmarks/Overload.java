@@ -103,7 +103,7 @@ public final class Overload {
         Process nodes =
                 new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
         try (BufferedReader said = nodes.inputReader(StandardCharsets.UTF_8)) {
-            said.lines().filter("ready"::equals).findFirst().orElseThrow();
+            var unused = said.lines().filter("ready"::equals).findFirst().orElseThrow();
             new Overload(port, valueBytes).measure(seconds);
             nodes.getOutputStream().close();
             said.lines().forEach(System.out::println);
@@ -140,7 +140,8 @@ public final class Overload {
             for (double passed = 0; passed < 1; passed = (System.nanoTime() - start) / 1e9) {
                 int due =
                         (int) Math.min(rate * passed - (sent - sentBefore), Math.min(openMax - open.get(), BATCH_MAX));
-                var unused = loop.submit(() -> IntStream.range(0, due).forEach(i -> put())).syncUninterruptibly();
+                var unused = loop.submit(() -> IntStream.range(0, due).forEach(i -> put()))
+                        .syncUninterruptibly();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
             }
             long succeeded = take(Status.Code.OK);

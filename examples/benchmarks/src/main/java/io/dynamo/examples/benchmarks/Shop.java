@@ -1,22 +1,23 @@
 package io.dynamo.examples.benchmarks;
 
-import io.dynamo.testkit.sim.VirtualHosts;
-import java.util.Set;
-import io.dynamo.api.Reconciler;
-import java.util.Random;
-import java.util.Queue;
-import java.util.Optional;
-import io.dynamo.api.Option;
-import java.util.Map;
-import java.util.HexFormat;
-import java.util.HashSet;
-import java.util.HashMap;
-import io.dynamo.api.DynamoNode;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
-import io.dynamo.api.Codec;
 import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.testkit.sim.VirtualHosts;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
 /** The requests of a small shop: logins that expire, carts that are deleted at the checkout, and stock that changes for ever. */
 final class Shop {
     static final int PRODUCTS = 20;
@@ -39,7 +40,8 @@ final class Shop {
         byte[] token = new byte[600];
         random.nextBytes(token);
         loginEnds.add(hosts.now().plus(LOGIN));
-        ask(store(node, "logins").put("login-" + requests, HexFormat.of().formatHex(token), Option.expiresAfter(LOGIN)));
+        ask(store(node, "logins")
+                .put("login-" + requests, HexFormat.of().formatHex(token), Option.expiresAfter(LOGIN)));
         String cart = "cart-" + random.nextInt(CUSTOMERS);
         carts.add(cart);
         ask(store(node, "carts").update(cart, old -> Optional.of(old.orElse("") + "item;")));

@@ -17,6 +17,8 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -86,14 +88,15 @@ public final class SizeFigures {
         long before;
         do {
             before = readBytes();
-            Thread.sleep(1_000);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_000));
         } while (readBytes() - before > 100_000);
     }
 
     private static void measureGets(Store<byte[]> store, int keys) throws IOException {
         SplittableRandom random = new SplittableRandom(keys);
-        Runnable gets = () -> random.ints(GETS, 0, keys)
-                .forEach(i -> store.get(key(i)).value().orElseThrow());
+        Runnable gets = () -> random.ints(GETS, 0, keys).forEach(i -> {
+            var unused = store.get(key(i)).value().orElseThrow();
+        });
         gets.run();
         long read = readBytes();
         long cpu = cpuNanos();
@@ -116,7 +119,7 @@ public final class SizeFigures {
                     keys,
                     files.mapToLong(file -> file.toFile().length()).sum() / MIB);
         }
-        long recordBytes = valueBytes + 2 * KEY_BYTES + 100;
+        long recordBytes = valueBytes + 2L * KEY_BYTES + 100;
         print("disk (MiB)", "by formula", keys, keys * recordBytes / MIB + 4 * WRITE_BUFFER_MIB);
     }
 

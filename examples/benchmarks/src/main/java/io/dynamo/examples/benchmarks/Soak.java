@@ -1,33 +1,34 @@
 package io.dynamo.examples.benchmarks;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalRecord;
+import io.dynamo.api.MemberChange;
+import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
+import io.dynamo.testkit.sim.VirtualHosts;
+import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.nio.file.StandardOpenOption;
-import java.io.File;
-import java.util.LongSummaryStatistics;
-import java.util.concurrent.atomic.LongAdder;
-import io.dynamo.testkit.sim.VirtualHosts;
-import java.util.TreeMap;
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
-import io.dynamo.spi.StorageEngine;
-import io.dynamo.spi.PluginConfig;
-import java.nio.file.Path;
-import io.dynamo.api.MemberChange;
-import java.util.Map;
-import java.util.stream.LongStream;
-import java.util.Locale;
-import io.dynamo.api.LocalRecord;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.io.IOException;
 import java.nio.file.Files;
-import io.dynamo.api.DynamoNode;
-import io.dynamo.api.DynamoConfig;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 /**
  * Runs a shop for weeks of virtual time, on real nodes with RocksDB and default settings. Its nights are quiet, one node
  * restarts each day, a fourth node joins after a third of the time, and the first leaves after two thirds.
@@ -103,10 +104,16 @@ public final class Soak implements AutoCloseable {
         measures.put("native memory (MiB)", of(hours, Hour::nativeBytes).getMax() / MIB);
         measures.put("files", (double) of(hours, Hour::files).getMax());
         measures.put("disk (MiB)", of(hours, Hour::fileBytes).getMax() / MIB);
-        measures.put("tombstones and expired keys", (double) of(hours, Hour::deadKeys).getMax());
-        measures.put("entries of the longest version vector", (double) of(hours, Hour::vector).getMax());
-        measures.put("entries read and written for each request", of(hours, Hour::entries).getSum() / requests);
-        measures.put("CPU for each request with idle time (ms)", of(hours, Hour::cpuNanos).getSum() / requests / 1e6);
+        measures.put("tombstones and expired keys", (double)
+                of(hours, Hour::deadKeys).getMax());
+        measures.put("entries of the longest version vector", (double)
+                of(hours, Hour::vector).getMax());
+        measures.put(
+                "entries read and written for each request",
+                of(hours, Hour::entries).getSum() / requests);
+        measures.put(
+                "CPU for each request with idle time (ms)",
+                of(hours, Hour::cpuNanos).getSum() / requests / 1e6);
         return measures.entrySet().stream()
                 .map(one -> String.format(Locale.ROOT, "all nodes,%d,%.2f,%s", day, one.getValue(), one.getKey()))
                 .toList();
@@ -171,7 +178,8 @@ public final class Soak implements AutoCloseable {
             CountingEngine engine = new CountingEngine(rocks, entries);
             running.put(id, new Running(hosts.start(config(id), id.charAt(0), engine), engine));
         }
-        hosts.runUntil(() -> running.values().stream().allMatch(one -> one.node().health().ready()));
+        hosts.runUntil(() ->
+                running.values().stream().allMatch(one -> one.node().health().ready()));
     }
 
     private static DynamoConfig config(String id) {
@@ -200,14 +208,25 @@ public final class Soak implements AutoCloseable {
                     .sum();
             for (int product = 0; product < Shop.PRODUCTS; product++) {
                 LocalRecord record = hosts.await(one.node().inspect().record("stock", Shop.product(product)));
-                vector = Math.max(vector, record.clock().size() + record.detached().size());
+                vector = Math.max(
+                        vector, record.clock().size() + record.detached().size());
             }
         }
         entries.reset();
         System.gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
         LongSummaryStatistics files = files(directory.toFile()).summaryStatistics();
-        return new Hour(hour, requests, records / N - shop.liveKeys(), vector, work, cpuNanos, heap, nativeBytes, files.getCount(), files.getSum());
+        return new Hour(
+                hour,
+                requests,
+                records / N - shop.liveKeys(),
+                vector,
+                work,
+                cpuNanos,
+                heap,
+                nativeBytes,
+                files.getCount(),
+                files.getSum());
     }
 
     /** Returns the sizes of all files. Unlike {@link Files#walk} it does not mind that RocksDB deletes some meanwhile. */

@@ -1,12 +1,13 @@
 package io.dynamo.examples.benchmarks;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Runs one day of the {@link Soak}, and counts what would grow over a month. */
 @Tag("deep")
 class SoakIT {
@@ -25,7 +26,6 @@ class SoakIT {
                     assertThat(hour.entries()).as("work in %s", hour).isLessThan(50_000);
                 }
             }
-            
         }
     }
 }

@@ -76,12 +76,12 @@ final class SlowStorageEngine implements StorageEngine {
     @Override
     public boolean isFull() {
         return inner.isFull();
-}
+    }
 
-@Override
-public String whyFull() {
-return inner.whyFull();
-}
+    @Override
+    public String whyFull() {
+        return inner.whyFull();
+    }
 
     @Override
     public long durableSequence() {
