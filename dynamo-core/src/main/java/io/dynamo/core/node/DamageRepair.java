@@ -1,6 +1,5 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.datadir.Salvage;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;

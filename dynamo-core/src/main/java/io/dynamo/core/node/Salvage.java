@@ -1,4 +1,4 @@
-package io.dynamo.core.datadir;
+package io.dynamo.core.node;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.RecordCodec;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: that of {@link StorageEngine#rebuild}.
  */
-public final class Salvage {
+final class Salvage {
 
     private final StorageEngine engine;
     private final StorageEngine.Sink sink;
@@ -36,7 +36,7 @@ public final class Salvage {
      * @return the partitions that may have lost records
      * @throws StorageException if the node's own state is damaged, or if anything fails for another reason than damage
      */
-    public static BitSet copy(StorageEngine engine, int partitions, StorageEngine.Sink sink) {
+    static BitSet copy(StorageEngine engine, int partitions, StorageEngine.Sink sink) {
         try (StorageEngine.Scan scan = engine.scan(KeySpace.META, new byte[0], null)) {
             scan.forEachRemaining(entry -> sink.put(KeySpace.META, entry.getKey(), entry.getValue()));
         }
