@@ -1,6 +1,7 @@
 package io.dynamo.testkit.tombstone;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
@@ -157,6 +158,7 @@ class VectorPruningTest {
             cluster.time.run(LONG_ENOUGH);
 
             for (String node : ALL) {
+                assertThatCode(() -> cluster.held(node, "k")).doesNotThrowAnyException();
                 assertThat(cluster.values(node, "k")).containsExactly("sibling", "w4");
                 assertThat(cluster.held(node, "k").context().highest(lives)).isEqualTo(1);
                 assertThat(entries(cluster, node, "k")).isEqualTo(2);
