@@ -177,7 +177,7 @@ class GrowingIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void singleNode_growsOverThreeZones_andSurvivesTheLossOfOne() {
         int port = FreePorts.inARow(1);
         String seed = "127.0.0.1:" + port;
@@ -200,7 +200,7 @@ class GrowingIT {
 
     /** The memory engine loses everything, and the configuration of the first node names no other node. */
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void firstNode_afterDiskLoss_rejoinsItsCluster() {
         int port = FreePorts.inARow(1);
         DynamoConfig first =
@@ -359,7 +359,7 @@ class GrowingIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void refusedJoin_reportsTheReason() {
         try (Clusters one = Clusters.open(2)) {
             assertThatThrownBy(() -> join("b", one.seed("a"))).hasMessageContaining("give each node its own node.id");

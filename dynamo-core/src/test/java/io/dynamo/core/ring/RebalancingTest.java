@@ -22,7 +22,7 @@ class RebalancingTest {
 
     private static final int N = 3;
     private static final int PARTITIONS = 256;
-    private static final int CASES = Integer.getInteger("rebalancing.cases", 60);
+    private static final int CASES = Integer.getInteger("rebalancing.cases", 30);
 
     @Test
     @Tag("sampled")

@@ -41,7 +41,7 @@ class ChangingMembersIT {
     private Path directory;
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void changes_abortedOrConcurrent_loseNothing_andARemovedNodeIsRefused() {
         try (Processes cluster = processes()) {
             cluster.found("a", "b", "c");

@@ -72,7 +72,6 @@ class NothingLostIT {
     }
 
     @Test
-    @Tag("deep")
     void adds_twoOfThreeKilledHalfWay_noRefusedOneIsStored() {
         load.excuseFor(Duration.ofDays(1));
         cluster.kill("b", "c");

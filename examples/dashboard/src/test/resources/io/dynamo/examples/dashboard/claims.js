@@ -21,8 +21,9 @@
     const names = (dots = []) => (history.versions ?? []).filter(({ id }) => dots.includes(id)).map(({ name }) => name);
     const holding = (id) => ({ versions: names(history.holdings?.[id]?.versions), hintFor: history.holdings?.[id]?.hintFor ?? [] });
     const heads = names(history.heads);
+    const live = (some) => some.filter((name) => history.versions.some((version) => version.name === name && "value" in version));
     const waiting = [...hints.map(({ target }) => target), ...nodes.flatMap((node) => Object.entries({ ...node.missedWrites, ...node.hints })).filter(([, n]) => n).map(([id]) => id)];
-    return { ...cluster, ...config, key, workload, at: performance.now(), ids, names, holding, heads, waiting, list: place.preferenceList,
+    return { ...cluster, ...config, key, workload, at: performance.now(), ids, names, holding, heads, live, waiting, list: place.preferenceList,
       versions: history.versions ?? [], all: ids(() => true), up: ids(({ up }) => up), owners: place.preferenceList.slice(0, config.n),
       node: (id) => nodes.find((node) => node.id === id),
       isCut: (a, b) => links.some(({ from, to, cut }) => cut && same([from, to], [a, b])),
@@ -123,7 +124,7 @@
     "A write waits for W = {n}": (s, w) => w === s.w,
     "Too few nodes are left for W = {n}": (s, w) => w === s.w && s.up.length < w,
     "{nodes} lacks? a write": (s, ids) => ids.every((id) => !same(s.heads, s.holding(id).versions)),
-    "Only {versions} is left": (s, names) => same(names, s.heads),
+    "Only {versions} is left": (s, names) => same(names, s.live(s.heads)),
     "A running node keeps a write for {node}": (s, id) => s.waiting.includes(id),
     "No link to {node} is slow": (s, id) => !s.links.some(({ to, delayMillis }) => to === id && delayMillis > 100),
     "{node} stands in for {nodes}": (s, holder, ids) => ids.every((id) => holdsHint(s, holder, id)),
@@ -137,8 +138,8 @@
     "{versions} (?:replaces|continues from) {versions}(?: as well)?": (s, [name], parents) => follows(s, name, parents),
     "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, value }) => coordinator === id && JSON.stringify(value).includes("frame")),
     "The second person still looks at {versions}": (s, names) => s.versions.some(({ name }) => follows(s, name, names)),
-    "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.heads),
-    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => same(names, s.holding(id).versions)),
+    "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.live(s.heads)),
+    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => same(names, s.live(s.holding(id).versions))),
     "It holds {versions}(?: of .+)?": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
     "No (?:running )?node keeps (?:a write|it) for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
     "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),
@@ -181,7 +182,7 @@
     if (!fitting.length) return /(?<!^)\b[A-Z]\b|^[B-Z]\b|\d|undefined|NaN|\bnull\b|  | [,;]/.test(sentence) && !NO_CLAIM.test(sentence) ? [`no check: ${sentence}`] : [];
     const holds = ({ pattern, parts, check }, s) => check(s, ...sentence.match(pattern).slice(1).map((text, i) => text && parts[i](text)));
     user.checked++;
-    return fitting.some((one) => states.some((s) => { try { return holds(one, s); } catch { return false; } })) ? [] : [`not true: ${sentence}`];
+    return fitting.some((one) => states.some((s) => { try { return holds(one, s); } catch { return false; } })) ? [] : [`not true: ${sentence}; the nodes hold ${JSON.stringify(states.at(-1).all.map(states.at(-1).holding))}`];
   }
 
   const texts = (selector) => [...document.querySelectorAll(selector)].map((element) => element.textContent);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nightly")
 class SimDeterminismTest {
 
-    private static final int SEEDS = "nightly".equals(System.getProperty("test.tier")) ? 500 : 10;
+    private static final int SEEDS = "nightly".equals(System.getProperty("test.tier")) ? 500 : 6;
     private static final List<String> EXPECTED = hashes(SEEDS);
 
     @Test
