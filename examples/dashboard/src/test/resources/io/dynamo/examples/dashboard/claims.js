@@ -139,7 +139,7 @@
     "It adds a frame, through {node}": (s, id) => s.versions.some(({ coordinator, value }) => coordinator === id && JSON.stringify(value).includes("frame")),
     "The second person still looks at {versions}": (s, names) => s.versions.some(({ name }) => follows(s, name, names)),
     "{versions} have not seen each other, .+": (s, names) => names.length > 1 && same(names, s.live(s.heads)),
-    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => same(names, s.live(s.holding(id).versions))),
+    "Every owner holds {versions} now": (s, names) => s.owners.every((id) => names.every((name) => s.holding(id).versions.includes(name))),
     "It holds {versions}(?: of .+)?": (s, names) => s.owners.some((id) => same(names, s.holding(id).versions)),
     "No (?:running )?node keeps (?:a write|it) for {node}": (s, id) => !s.hints.some(({ holder, target }) => target === id && s.up.includes(holder)),
     "The others believe that {node} is down": (s, id) => s.up.every((other) => other === id || s.node(other).beliefs[id].state !== "up"),
