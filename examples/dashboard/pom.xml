@@ -88,13 +88,6 @@
   <build>
     <finalName>dashboard</finalName>
     <plugins>
-      <!-- The random user takes as long as all other tests together, so it must start early. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <runOrder>alphabetical</runOrder>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
       </plugin>
