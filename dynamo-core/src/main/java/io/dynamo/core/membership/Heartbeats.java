@@ -77,7 +77,7 @@ final class Heartbeats {
                 numbers.incrementAndGet(),
                 staleDiskDetector.state(isLinked),
                 background.get(),
-                !to.isLinked() || isCatchingUp.getAsBoolean(),
+                !isLinked || isCatchingUp.getAsBoolean(),
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),

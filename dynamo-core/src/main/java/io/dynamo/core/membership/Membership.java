@@ -329,7 +329,7 @@ public final class Membership {
             return;
         }
         Verdict verdict = judgement.verdict();
-        Handshake answer = heartbeats.next(link, handshake.state().isLinked());
+        Handshake answer = heartbeats.next(link, handshake.state().isLinked() && handshake.session() == link.session());
         link.answer(handshake, new HandshakeResponse(verdict, answer, handshake.session(), handshake.number()));
         if (verdict.accepted()) {
             if (handshake.session() == link.session()) {

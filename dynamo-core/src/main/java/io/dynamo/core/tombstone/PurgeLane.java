@@ -146,14 +146,20 @@ public final class PurgeLane implements PartitionListener {
         later(1, task);
     }
 
-    /** Returns the time that has passed on the wall clocks of all members. One wrong clock must not remove anything. */
+    /**
+     * Returns the time that has passed on the wall clocks of all members that were heard. One wrong clock must not
+     * remove anything, so no time has passed for a node that has heard none of the others.
+     */
     private long slowestMillis() {
         long nowNanos = services.runtime().nanoTime();
-        long slowest = services.runtime().wallMillis();
-        for (Peer member : services.routing().preferenceList(0)) {
-            slowest = member.isSelf() ? slowest : Math.min(slowest, member.wallMillis(nowNanos));
-        }
-        return slowest;
+        Peer[] members = services.routing().preferenceList(0);
+        long others = Arrays.stream(members)
+                .filter(member -> !member.isSelf())
+                .mapToLong(member -> member.wallMillis(nowNanos))
+                .filter(millis -> millis != 0)
+                .min()
+                .orElse(members.length == 1 ? Long.MAX_VALUE : 0);
+        return Math.min(services.runtime().wallMillis(), others);
     }
 
     private void expire() {

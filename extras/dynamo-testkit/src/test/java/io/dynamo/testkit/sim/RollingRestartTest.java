@@ -7,12 +7,14 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
+import io.dynamo.core.link.PeerLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Restarts all nodes of a cluster without disks, one after the other, under load. The next one is stopped as soon as
@@ -70,6 +72,22 @@ class RollingRestartTest {
                         .containsExactly(key);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void nodeRestartedAtOnce_isReadyOnlyWhenTheOthersKnowItsNewSession(long seed) {
+        SimulatedCluster cluster = new SimulatedCluster(seed, SimulationProfile.calm());
+        assertThat(cluster.settle()).isTrue();
+        cluster.run(Duration.ofSeconds(2));
+
+        cluster.crash("c");
+        cluster.restart("c");
+        assertThat(cluster.runUntil(() -> isReady(cluster.node("c")), LIMIT)).isTrue();
+
+        assertThat(List.of("a", "b"))
+                .extracting(id -> ((PeerLink) cluster.core(id).membership().peer("c")).session())
+                .containsOnly(cluster.core("c").membership().session());
     }
 
     private static boolean isReady(DynamoNode node) {

@@ -35,6 +35,34 @@ class ReclaimingTest {
     }
 
     @Test
+    void expiredValue_losesItsBytes_evenIfAMemberWasNotHeardSinceTheStart() {
+        try (TestCluster cluster = TestCluster.of(3, "anti-entropy.interval", "1d")) {
+            cluster.text("a").put("k", "v", Context.none(), Option.w(3), BRIEF);
+            cluster.kill("c");
+            cluster.restart("a");
+
+            cluster.time.run(Duration.ofSeconds(12));
+
+            assertThat(cluster.values("a", "k")).containsExactly("(deleted)");
+        }
+    }
+
+    @Test
+    void clockFarAhead_onANodeThatHasHeardNobody_dropsNoValue() {
+        try (TestCluster cluster = TestCluster.of(2, "anti-entropy.interval", "1d")) {
+            cluster.text("a").put("k", "v", Context.none(), Option.expiresAfter(Duration.ofHours(1)));
+            cluster.kill("a");
+            cluster.kill("b");
+            cluster.setClock("b", Duration.ofDays(30));
+            cluster.start("b");
+
+            cluster.time.run(Duration.ofMinutes(1));
+
+            assertThat(cluster.values("b", "k")).containsExactly("v");
+        }
+    }
+
+    @Test
     void clockFarAhead_dropsNoValue() {
         try (TestCluster cluster = TestCluster.of(3, "anti-entropy.interval", "1d")) {
             cluster.text("a").put("k", "v", Context.none(), Option.w(3), Option.expiresAfter(Duration.ofHours(1)));
