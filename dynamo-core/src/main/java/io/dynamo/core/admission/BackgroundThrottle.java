@@ -210,7 +210,7 @@ public final class BackgroundThrottle {
             } else if (isQuiet(now) && now - before.atNanos() >= PAUSE_STEP_NANOS) {
                 Step next = first(before, now);
                 // With too few requests the step continues.
-                last.compareAndSet(before, next.p99Nanos() == 0 ? before : next);
+                last.compareAndSet(before, next.p99Nanos() == 0 ? before.again(now) : next);
             }
             return new Handshake.Background(BEGIN, false);
         }

@@ -48,6 +48,7 @@ public final class ClusterState {
     private final Phase phase;
     private final List<Member> members;
     private final List<String> ids;
+    private final List<String> voters;
     private final Placement owners;
     private final @Nullable Placement next;
 
@@ -127,6 +128,10 @@ public final class ClusterState {
         this.ids = this.members.stream().map(Member::id).toList();
         this.owners = owners;
         this.next = next;
+        this.voters = this.members.stream()
+                .filter(member -> member.standing() != Standing.REMOVED && isOwner(member))
+                .map(Member::id)
+                .toList();
     }
 
     /** Creates state 0 from the configured members, Q and default N. All nodes of a cluster create the same one. */
@@ -172,10 +177,7 @@ public final class ClusterState {
 
     /** Returns the members that choose the successor: those that own partitions and were not removed. Sorted. */
     public List<String> voters() {
-        return members.stream()
-                .filter(member -> member.standing() != Standing.REMOVED && isOwner(member))
-                .map(Member::id)
-                .toList();
+        return voters;
     }
 
     /** Returns the current owners. */

@@ -8,6 +8,7 @@ import io.dynamo.spi.StorageEngine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +24,28 @@ final class DueQueue {
     private static final int TIME = 4;
     private static final int HEAD = TIME + Long.BYTES;
     private static final byte[] NOTHING = {};
-    private static final long LOOKAHEAD_MILLIS = 60_000;
+    private static final long LOOKAHEAD_MILLIS_MIN = 60_000;
+    private static final Horizon UNKNOWN = new Horizon(0, LOOKAHEAD_MILLIS_MIN);
 
     private final StorageEngine engine;
     private final StoredKey.Queue queue;
-    // No entry of a partition is earlier. So a quiet partition costs no scan, and scans skip the deleted entries.
-    private final PerPartition<Long> earliestMillis = new PerPartition<>();
+    private final PerPartition<Horizon> horizons = new PerPartition<>();
 
     /** An entry of the queue. */
     record Due(StoredKey key, long millis) {}
+
+    /**
+     * Where the next scan of a partition begins, and how far it looks.
+     *
+     * @param earliestMillis no entry is earlier, so no scan is needed until then, and scans skip the deleted entries
+     * @param lookaheadMillis short in a busy partition, where many later entries are deleted; doubles in a quiet one
+     */
+    private record Horizon(long earliestMillis, long lookaheadMillis) {
+
+        Horizon with(long millis) {
+            return new Horizon(Math.max(0, Math.min(earliestMillis, millis)), LOOKAHEAD_MILLIS_MIN);
+        }
+    }
 
     DueQueue(StorageEngine engine, StoredKey.Queue queue) {
         this.engine = engine;
@@ -46,8 +60,8 @@ final class DueQueue {
         if (toMillis != NEVER) {
             batch.writes().put(KeySpace.MERKLE, entry(key, toMillis), NOTHING);
             // Not sooner: a scan before the commit misses the entry.
-            batch.follow(
-                    hasFailed -> earliestMillis.put(key.partition(), Math.min(earliest(key.partition()), toMillis)));
+            batch.follow(hasFailed ->
+                    horizons.put(key.partition(), horizon(key.partition()).with(toMillis)));
         }
     }
 
@@ -58,13 +72,14 @@ final class DueQueue {
      * @throws StorageException if the storage cannot be read
      */
     List<Due> due(int partition, long nowMillis, @Nullable Due after, int most) {
-        if (earliest(partition) > nowMillis) {
+        if (!mayBeDue(partition, nowMillis)) {
             return List.of();
         }
+        Horizon horizon = horizon(partition);
         byte[] from = after == null
-                ? head(partition, earliest(partition))
+                ? head(partition, horizon.earliestMillis())
                 : StoredKey.after(entry(after.key(), after.millis()));
-        long endMillis = nowMillis + LOOKAHEAD_MILLIS;
+        long endMillis = nowMillis + horizon.lookaheadMillis();
         long firstMillis = endMillis;
         List<Due> due = new ArrayList<>();
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, from, head(partition, endMillis))) {
@@ -78,14 +93,19 @@ final class DueQueue {
             }
         }
         if (after == null) {
-            earliestMillis.put(partition, firstMillis);
+            long lookaheadMillis = firstMillis == endMillis ? 2 * horizon.lookaheadMillis() : LOOKAHEAD_MILLIS_MIN;
+            horizons.put(partition, new Horizon(firstMillis, lookaheadMillis));
         }
         return due;
     }
 
-    private long earliest(int partition) {
-        Long known = earliestMillis.get(partition);
-        return known == null ? 0 : Math.max(0, known);
+    /** Returns false if it is known, without a scan, that no entry of a partition is due at a time. */
+    boolean mayBeDue(int partition, long nowMillis) {
+        return horizon(partition).earliestMillis() <= nowMillis;
+    }
+
+    private Horizon horizon(int partition) {
+        return Objects.requireNonNullElse(horizons.get(partition), UNKNOWN);
     }
 
     private byte[] head(int partition, long millis) {

@@ -191,7 +191,9 @@ public final class PurgeLane implements PartitionListener {
         if (sweeping.contains(partition) || !isSettled(partition)) {
             return;
         }
-        if (leads(partition)) {
+        if (!tombstones.mayBeDue(partition, services.runtime().wallMillis())) {
+            blockedBy(partition, List.of());
+        } else if (leads(partition)) {
             sweeping.add(partition);
             new PurgeSweep(this, partition, slowestMillis(), refusing -> {
                         sweeping.remove(partition);

@@ -166,6 +166,11 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         return new Page(List.copyOf(due.values()), entries.size() < most ? null : entries.get(most - 1));
     }
 
+    /** Returns false if no record of a partition is due at a time. Reads no storage. */
+    boolean mayBeDue(int partition, long nowMillis) {
+        return queue.mayBeDue(partition, nowMillis);
+    }
+
     /** Returns the record of a queue's entry; null if it cannot be read, which must not hold up the entries behind it. */
     static @Nullable StoredRecord readable(Replica replica, StoredKey key) {
         try {
