@@ -35,7 +35,8 @@ final class CountingEngine implements StorageEngine {
 
     @Override
     public byte @Nullable [] get(KeySpace space, byte[] key) {
-        entries.increment();
+        // Each heartbeat reads the directory of its sender. That is constant, and would hide the rest.
+        entries.add(space == KeySpace.META ? 0 : 1);
         return engine.get(space, key);
     }
 

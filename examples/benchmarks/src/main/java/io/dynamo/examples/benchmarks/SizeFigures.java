@@ -139,7 +139,7 @@ public final class SizeFigures {
         return process("io", "rchar");
     }
 
-    private static long process(String file, String field) throws IOException {
+    static long process(String file, String field) throws IOException {
         return Files.readAllLines(Path.of("/proc/self", file)).stream()
                 .filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))

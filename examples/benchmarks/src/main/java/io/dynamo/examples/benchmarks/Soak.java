@@ -12,13 +12,13 @@ import io.dynamo.testkit.sim.VirtualHosts;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Runs a shop for weeks of virtual time, on real nodes with RocksDB and default settings. Its nights are quiet, one node
+ * Runs a shop for weeks of virtual time, on real nodes with RocksDB. Its nights are quiet, one node
  * restarts each day, a fourth node joins after a third of the time, and the first leaves after two thirds.
  */
 public final class Soak implements AutoCloseable {
@@ -38,6 +38,8 @@ public final class Soak implements AutoCloseable {
     private static final Duration BETWEEN_VISITS = Duration.ofMinutes(1);
     private static final Duration BETWEEN_NIGHT_SALES = Duration.ofMinutes(5);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final MemoryMXBean MEMORY = ManagementFactory.getMemoryMXBean();
+    private static final String WORK = "work of a day divided by its requests";
     private static final double MIB = 1 << 20;
 
     /**
@@ -81,7 +83,7 @@ public final class Soak implements AutoCloseable {
      */
     public static void main(String[] args) throws IOException {
         Path directory = Files.createTempDirectory("soak");
-        Path file = Files.writeString(Path.of(args[1]), "nodes,day,value,measure\n");
+        Path file = Files.writeString(Path.of(args[1]), "line,day,value,figure\n");
         try (Soak soak = new Soak(directory)) {
             int days = Integer.parseInt(args[0]);
             for (int day = 0; day < days; day++) {
@@ -97,26 +99,32 @@ public final class Soak implements AutoCloseable {
     }
 
     /** Returns the peaks of a day, and its work. */
-    private static List<String> rows(int day, List<Hour> hours) {
+    private static List<String> rows(int day, List<Hour> hours) throws IOException {
         double requests = of(hours, Hour::requests).getSum();
-        Map<String, Double> measures = new LinkedHashMap<>();
-        measures.put("heap (MiB)", of(hours, Hour::heapBytes).getMax() / MIB);
-        measures.put("native memory (MiB)", of(hours, Hour::nativeBytes).getMax() / MIB);
-        measures.put("files", (double) of(hours, Hour::files).getMax());
-        measures.put("disk (MiB)", of(hours, Hour::fileBytes).getMax() / MIB);
-        measures.put("tombstones and expired keys", (double)
-                of(hours, Hour::deadKeys).getMax());
-        measures.put("entries of the longest version vector", (double)
-                of(hours, Hour::vector).getMax());
-        measures.put(
-                "entries read and written for each request",
-                of(hours, Hour::entries).getSum() / requests);
-        measures.put(
-                "CPU for each request with idle time (ms)",
-                of(hours, Hour::cpuNanos).getSum() / requests / 1e6);
-        return measures.entrySet().stream()
-                .map(one -> String.format(Locale.ROOT, "all nodes,%d,%.2f,%s", day, one.getValue(), one.getKey()))
-                .toList();
+        long outsideHeap = SizeFigures.process("status", "VmRSS") * 1_024L
+                - MEMORY.getHeapMemoryUsage().getCommitted();
+        return List.of(
+                row(day, "memory (MiB)", "heap", of(hours, Hour::heapBytes).getMax() / MIB),
+                row(day, "memory (MiB)", "RocksDB", of(hours, Hour::nativeBytes).getMax() / MIB),
+                row(day, "memory (MiB)", "all outside the heap", outsideHeap / MIB),
+                row(day, "disk", "files", of(hours, Hour::files).getMax()),
+                row(day, "disk", "MiB", of(hours, Hour::fileBytes).getMax() / MIB),
+                row(day, "remains", "dead keys", of(hours, Hour::deadKeys).getMax()),
+                row(
+                        day,
+                        "remains",
+                        "longest version vector",
+                        of(hours, Hour::vector).getMax()),
+                row(
+                        day,
+                        WORK,
+                        "entries read and written",
+                        of(hours, Hour::entries).getSum() / requests),
+                row(day, WORK, "CPU (ms)", of(hours, Hour::cpuNanos).getSum() / requests / 1e6));
+    }
+
+    private static String row(int day, String figure, String line, Number value) {
+        return String.format(Locale.ROOT, "%s,%d,%.2f,%s", line, day, value.doubleValue(), figure);
     }
 
     private static LongSummaryStatistics of(List<Hour> hours, ToLongFunction<Hour> measure) {
@@ -183,7 +191,8 @@ public final class Soak implements AutoCloseable {
     }
 
     private static DynamoConfig config(String id) {
-        DynamoConfig config = DynamoConfig.empty().with("node.id", id);
+        // Replicas that compare equal trees each minute would take a third of the run.
+        DynamoConfig config = DynamoConfig.empty().with("node.id", id).with("anti-entropy.interval", "10m");
         if (id.equals("d")) {
             return config.with("cluster.seeds.0", "virtual:" + (int) 'b');
         }
@@ -214,7 +223,7 @@ public final class Soak implements AutoCloseable {
         }
         entries.reset();
         System.gc();
-        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long heap = MEMORY.getHeapMemoryUsage().getUsed();
         LongSummaryStatistics files = files(directory.toFile()).summaryStatistics();
         return new Hour(
                 hour,

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs one day of the {@link Soak}, and counts what would grow over a month. */
-@Tag("nightly")
+@Tag("deep")
 class SoakIT {
 
     @Test
@@ -22,8 +22,8 @@ class SoakIT {
                 assertThat(hour.deadKeys()).as("dead keys in %s", hour).isBetween(0L, 15L);
                 assertThat(hour.vector()).as("vector entries in %s", hour).isLessThan(12);
                 if (!Soak.isOpen(i)) {
-                    // At rest, the three nodes read twelve entries a second.
-                    assertThat(hour.entries()).as("work in %s", hour).isLessThan(50_000);
+                    // A dozen sales, and the end of the last logins.
+                    assertThat(hour.entries()).as("work in %s", hour).isLessThan(5_000);
                 }
             }
         }

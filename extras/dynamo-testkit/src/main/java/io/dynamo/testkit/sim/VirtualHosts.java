@@ -46,6 +46,7 @@ public final class VirtualHosts {
     public VirtualHosts(long seed) {
         scheduler = new VirtualScheduler(seed);
         network = new VirtualNetwork(scheduler, SimulationProfile.calm().network());
+        network.stopTracing();
     }
 
     /**

@@ -25,6 +25,7 @@ final class VirtualNetwork {
     private final Map<Long, Long> clogged = new TreeMap<>();
     private final Map<Integer, Integer> slowness = new TreeMap<>();
     private final Map<Long, Long> lastArrival = new TreeMap<>();
+    private boolean isTraced = true;
     private long latestArrivalNanos;
     private SimulationProfile.Network profile;
     private Tap tap = (from, to, frame) -> {};
@@ -57,6 +58,11 @@ final class VirtualNetwork {
 
     TraceHash trace() {
         return trace;
+    }
+
+    /** Leaves further frames out of the trace, which saves encoding and hashing them. */
+    void stopTracing() {
+        isTraced = false;
     }
 
     /** Changes the delays and losses from now on. */
@@ -155,7 +161,9 @@ final class VirtualNetwork {
             scheduler.at(pausedUntil, null, () -> arrive(from, to, frame, receiver));
             return;
         }
-        trace.delivered(scheduler.nowNanos(), scheduler.happened(), from, to, frame.bytes());
+        if (isTraced) {
+            trace.delivered(scheduler.nowNanos(), scheduler.happened(), from, to, frame.bytes());
+        }
         receiver.receive(frame);
     }
 
