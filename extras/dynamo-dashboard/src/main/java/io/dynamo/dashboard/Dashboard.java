@@ -104,7 +104,6 @@ public final class Dashboard implements AutoCloseable {
         this.can = can;
         this.watch = new ClusterWatch(backend, journal, parts, store.name(), can);
         this.ring = new RingApi(backend, watch, store.name());
-        this.data = new DataApi(backend, histories, parts.traces(), ring);
         this.injector = new FaultInjector(backend, watch, log);
         this.faults = new FaultsApi(backend, watch, log, ring, injector);
         this.members = new MembersApi(backend, watch, log, ring);
@@ -115,8 +114,10 @@ public final class Dashboard implements AutoCloseable {
         Chaos chaos = new Chaos(backend, injector);
         Consumer<Workload.Touched> report = keys ->
                 journal.append("keys", Map.of("written", ring.placed(keys.written()), "deleted", keys.deleted()));
-        this.workload = new WorkloadApi(new Workload(backend, watch, journal, chaos::isRunning, report), chaos);
-        backend.listen(new EventReceiver(store.name(), journal, log, histories, parts, backend::reaches));
+        Workload writes = new Workload(backend, watch, journal, chaos::isRunning, report);
+        this.workload = new WorkloadApi(writes, chaos);
+        this.data = new DataApi(backend, histories, parts.traces(), ring, writes);
+        backend.listen(new EventReceiver(store.name(), journal, log, histories, parts, backend));
     }
 
     /**
@@ -189,6 +190,7 @@ public final class Dashboard implements AutoCloseable {
 
         routes.put(api + "/data/{key}", change(can.write(), data::put));
         routes.delete(api + "/data/{key}", change(can.write(), data::delete));
+        routes.delete(api + "/versions/{key}", change(can.write(), insight::forget));
         routes.post(api + "/cluster/config", change(can.write(), faults::configure));
         routes.post(api + "/gossip", change(can.fail(), gossip::start));
         routes.post(api + "/merkle/compare", change(can.write(), merkle::exchange));

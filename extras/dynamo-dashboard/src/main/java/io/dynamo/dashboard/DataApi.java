@@ -14,6 +14,7 @@ import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
+import io.dynamo.dashboard.load.Workload;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Traces;
@@ -107,12 +108,14 @@ final class DataApi {
     private final KeyHistories histories;
     private final Traces traces;
     private final RingApi ring;
+    private final Workload workload;
 
-    DataApi(ClusterBackend backend, KeyHistories histories, Traces traces, RingApi ring) {
+    DataApi(ClusterBackend backend, KeyHistories histories, Traces traces, RingApi ring, Workload workload) {
         this.backend = backend;
         this.histories = histories;
         this.traces = traces;
         this.ring = ring;
+        this.workload = workload;
     }
 
     /** {@code GET /api/data}. */
@@ -203,6 +206,14 @@ final class DataApi {
 
     /** A null value deletes the key. */
     private Written write(String key, @Nullable String value, Context seen, Optional<String> asked) {
+        if (workload.owns(key)) {
+            throw Problem.of(
+                            409,
+                            "The key is taken",
+                            "The background writes use " + key
+                                    + " to check that none of them is lost. Choose another key.")
+                    .exception();
+        }
         String entry = entry(key, asked);
         watch(key);
         Traced<WriteResult> done = value == null

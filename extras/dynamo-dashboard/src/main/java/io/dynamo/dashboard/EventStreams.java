@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * page delays neither other pages nor the cluster. A page whose queue is full is disconnected, and reconnects.
  *
  * <p>A browser opens six connections to a server, for all its tabs together. So only the first few pages keep theirs;
- * each further page gets what it has missed, and is told to ask again.
+ * each further page gets the events that it has missed, and then polls.
  */
 final class EventStreams implements AutoCloseable {
 

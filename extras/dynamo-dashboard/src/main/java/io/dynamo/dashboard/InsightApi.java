@@ -62,6 +62,11 @@ final class InsightApi {
                 .orElseThrow(() -> Problem.notFound("no version is known of the key  " + Problem.shown(key)));
     }
 
+    /** {@code DELETE /api/versions/{key}}. */
+    Object forget(Context ctx) {
+        return Map.of("forgotten", histories.forgetReplaced(Input.key(ctx)));
+    }
+
     /** {@code GET /api/gossip}. */
     Object gossip(Context ctx) {
         Map<String, Map<String, ClusterState.Belief>> beliefs = new TreeMap<>();

@@ -49,8 +49,9 @@ final class MembersApi implements AutoCloseable {
      * @param node the node that joins or leaves
      * @param copies how many replicas of partitions are copied; each partition has N
      * @param owners the owner of each partition after the change
+     * @param down whether the node is down, so that it hands nothing over
      */
-    record Plan(String node, List<Moved> moves, int copies, List<String> owners) {}
+    record Plan(String node, List<Moved> moves, int copies, List<String> owners, boolean down) {}
 
     /** The number of partitions that move from one owner to another. */
     record Moved(String from, String to, int partitions) {}
@@ -117,7 +118,7 @@ final class MembersApi implements AutoCloseable {
         }
         List<Moved> moved = new ArrayList<>();
         counts.forEach((fromTo, count) -> moved.add(new Moved(fromTo.get(0), fromTo.get(1), count)));
-        return new Plan(NodeIds.shown(change.node()), moved, copies, after);
+        return new Plan(NodeIds.shown(change.node()), moved, copies, after, change.kind() == MemberChange.Kind.REMOVE);
     }
 
     private static ProblemException conflict(String detail) {

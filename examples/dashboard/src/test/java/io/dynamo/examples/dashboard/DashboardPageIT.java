@@ -243,7 +243,7 @@ class DashboardPageIT extends PageFixture {
             assertThat(page.locator("#health")).containsText("B is down");
             assertThat(page.locator("#panel")).containsText("A knows at once.");
             page.click("[aria-label='Fewer answers a read waits for']");
-            assertThat(page.locator("#panel")).containsText("A knows from the start.");
+            assertThat(page.locator("#panel")).containsText("A knows at once.");
             screenshot(page, "elsewhere", "gossip");
         }
         assertThat(faults).isEmpty();

@@ -94,8 +94,13 @@ class MembersApiTest {
         assertNoWriteIsLost(api);
 
         api.post("/api/nodes/C/kill", "");
-        assertThat(api.delete("/api/nodes/C").status()).isEqualTo(202);
+        for (int i = 0; api.get("/api/cluster").at("/hints").isEmpty(); i++) {
+            api.put("/api/data/hinted" + i, "1");
+        }
+        assertThat(api.delete("/api/nodes/C").at("/down").asBoolean()).isTrue();
         api.awaitNodes("A", "D", "E", "F");
+        assertThat(api.get("/api/cluster").at("/hints").findValuesAsText("target"))
+                .doesNotContain("C");
         awaitHolders(api, "A", "D", "E", "F");
         assertAllKeysAreThere(api, "E");
 

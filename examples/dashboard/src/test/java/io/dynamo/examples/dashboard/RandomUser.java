@@ -19,6 +19,9 @@ final class RandomUser {
             "<img src=x>",
             "{");
 
+    /** Requests, menus and stories are chosen more often, as the rest of the page shows what they did. */
+    private static final Map<Object, Integer> WEIGHTS = Map.of("put", 4, "get", 4, "ring disc", 4, "next", 12);
+
     private final Page page;
     private final Random random;
 
@@ -41,13 +44,9 @@ final class RandomUser {
         throw new AssertionError("the page offers no control that can be reached");
     }
 
-    /** Requests, menus and stories are chosen more often, as the rest of the page shows what they did. */
     private static List<?> weighted(List<?> kinds) {
         return kinds.stream()
-                .flatMap(kind ->
-                        Collections.nCopies(
-                                List.of("put", "get", "next", "ring disc").contains(kind) ? 4 : 1, kind)
-                                .stream())
+                .flatMap(kind -> Collections.nCopies(WEIGHTS.getOrDefault(kind, 1), kind).stream())
                 .toList();
     }
 

@@ -17,16 +17,15 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. The seed
- * ({@code -Dseed=N}) fixes the user's choices; the cluster runs in real time, so runs still differ. It still
- * finds false sentences in most runs, so it is not yet part of the deep tier.
+ * ({@code -Dseed=N}) fixes the user's choices; the cluster runs in real time, so runs still differ.
  */
-@Tag("nightly")
+@Tag("deep")
 class RandomUserIT extends PageFixture {
     private static final int ACTIONS = Integer.getInteger("actions", 500);
     private static final long SEED = Long.getLong("seed", 1);
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration PATIENCE = Duration.ofMillis(600);
+    private static final Duration PATIENCE = Duration.ofMillis(150);
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
@@ -43,34 +42,34 @@ class RandomUserIT extends PageFixture {
             List<String> problems = new ArrayList<>();
             for (int i = 1; i <= ACTIONS; i++) {
                 String action = "seed " + SEED + ", action " + i + " (" + user.act() + ")";
-                poll(page, "user.isIdle()", true, PATIENCE);
-                List<Object> wrong = new ArrayList<>((List<?>) poll(page, "user.untrue()", List.of(), REDRAW));
-                wrong.addAll((List<?>) page.evaluate("user.accept(), user.overdue(" + FROZEN.toMillis() + ")"));
+                isIdle(page, PATIENCE);
+                List<Object> wrong = new ArrayList<>((List<?>) page.evaluate("user.untrue(" + REDRAW.toMillis() + ")"));
+                wrong.addAll((List<?>) page.evaluate("user.overdue(" + FROZEN.toMillis() + ")"));
+                // The browser logs each refusal, but these are answers that the page explains.
+                faults.removeIf(fault -> fault.matches(".*responded with a status of (400|404|409|503).*"));
+                wrong.addAll(faults);
+                faults.clear();
                 wrong.forEach(problem -> problems.add(action + ": " + problem));
                 System.out.println(action + ": " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
-
             assertThat(problems).isEmpty();
-            // The browser logs each refusal, but these are answers that the page explains.
-            assertThat(faults).allMatch(fault -> fault.matches(".*responded with a status of (400|404|409|503).*"));
-            page.keyboard().press("Escape");
-            page.uncheck("#writing");
-            new ApiClient(server.port()).post("/api/heal", "");
-            assertThat(poll(page, "user.isIdle()", true, FROZEN))
+
+            ApiClient api = new ApiClient(server.port());
+            api.delete("/api/workload");
+            api.post("/api/heal", "");
+            assertThat(isIdle(page, FROZEN))
                     .as("the story has finished its step")
-                    .isEqualTo(true);
+                    .isTrue();
+            api.post("/api/heal", "");
+            if (!(boolean) page.evaluate("user.mayHaveLost()")) {
+                api.awaitAllWritesFound();
+            }
         }
     }
 
-    /** Returns the value of an expression as soon as it is the expected one, or when the time is up. */
-    private static Object poll(Page page, String expression, Object expected, Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
-        Object value = page.evaluate(expression);
-        while (!expected.equals(value) && System.nanoTime() < end) {
-            page.waitForTimeout(30);
-            value = page.evaluate(expression);
-        }
-        return value;
+    /** Waits until the page has no request or story step under way. Returns false if the time is up first. */
+    private static boolean isIdle(Page page, Duration limit) {
+        return (boolean) page.evaluate("user.until(user.isIdle, " + limit.toMillis() + ")");
     }
 }

@@ -190,6 +190,26 @@ class StoriesPageIT extends PageFixture {
             assertAt(page, 2, "E is down");
             page.click("#reset");
             assertAt(page, 0, "All 5 nodes are up");
+            assertThat(page.locator("#panel .about .value")).hasText(new String[] {"deleted"});
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
+    void reset_afterAJoinOrARemoval_restoresTheNumberOfNodes() {
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            ApiClient api = new ApiClient(own.port());
+            Page page = open(context, own);
+            page.click("#add");
+            assertThat(page.locator("#health")).hasText("All 6 nodes are up");
+            page.click("#reset");
+            assertAt(page, 0, "All 5 nodes are up");
+
+            api.delete("/api/nodes/B");
+            assertThat(page.locator("#health")).hasText("All 4 nodes are up");
+            page.click("#reset");
+            api.awaitNodes("A", "C", "D", "E", "G");
         }
         assertThat(faults).isEmpty();
     }

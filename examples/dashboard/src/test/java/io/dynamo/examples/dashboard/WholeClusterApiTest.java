@@ -2,8 +2,12 @@ package io.dynamo.examples.dashboard;
 
 import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.MemberChange;
+import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +63,28 @@ class WholeClusterApiTest {
 
         assertThat(api.get("/api/merkle").at("/ring/differing")).isEmpty();
         assertThat(api.get("/api/merkle").texts("/ring/notAsked")).containsExactly("C");
+    }
+
+    @Test
+    void keyOfTheWorkload_deletedByAnotherClient_isRefused_andNoWriteSeemsLost() {
+        api.post("/api/workload", "{}");
+        eventually().until(() -> !api.get("/api/data").at("/keys").isEmpty());
+        String key = api.get("/api/data").text("/keys/0/key");
+        api.delete("/api/workload");
+
+        assertThat(api.delete("/api/data/" + key).status()).isEqualTo(409);
+        assertThat(api.put("/api/data/" + key, "1").status()).isEqualTo(409);
+        api.awaitAllWritesFound();
+    }
+
+    @Test
+    void plan_ofANodeThatWasKilled_isUnavailable() {
+        ClusterAdmin admin = cluster.node("a").orElseThrow().admin();
+        cluster.kill("a");
+
+        assertThatThrownBy(() ->
+                        admin.plan(MemberChange.join("d")).toCompletableFuture().join())
+                .satisfies(e -> assertThat(Failures.of("plan", e).status()).isEqualTo(503));
     }
 
     @Test

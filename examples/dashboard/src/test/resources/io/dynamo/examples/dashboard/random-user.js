@@ -2,7 +2,7 @@
 (() => {
   const CONTROLS = "button, select, input, summary, a[href^='#'], [role=button], circle.dot, .link .hit";
   const send = window.fetch.bind(window);
-  const user = (window.user = { send, answers: [], pending: new Set() });
+  const user = (window.user = { send, answers: [], pending: new Set(), removedWhileDown: 0 });
 
   window.fetch = async (url, request) => {
     const call = { url, since: performance.now() };
@@ -11,6 +11,7 @@
       const response = await send(url, request);
       const body = await response.clone().json().catch(() => ({}));
       user.answers.push(body);
+      if (request.method === "DELETE" && body.down) user.removedWhileDown++;
       return response;
     } finally {
       user.pending.delete(call);
@@ -18,6 +19,14 @@
   };
 
   user.isIdle = () => !user.pending.size && document.querySelector("#reset").ariaDisabled !== "true";
+  /** Waits until a condition holds, or the time is up. Returns whether it holds. */
+  user.until = async (check, millis) => {
+    for (const end = performance.now() + millis; !(await check());) {
+      if (performance.now() > end) return false;
+      await new Promise((done) => setTimeout(done, 30));
+    }
+    return true;
+  };
   user.overdue = (millis) => [...user.pending].filter(({ since }) => performance.now() - since > millis).map(({ url }) => `no answer: ${url}`);
 
   /** Controls of one kind do the same to different things, so that fifty keys on the ring count as much as one button. */

@@ -49,6 +49,10 @@ public final class Failures {
         if (e instanceof ProblemException known) {
             return known.problem();
         }
+        // An operation of a node ends this way if the node stops meanwhile, or gets no answer from the others.
+        if (e instanceof CompletionException && e.getCause() instanceof IllegalStateException unfinished) {
+            return Problem.failed(503, "Not confirmed", String.valueOf(unfinished.getMessage()), Outcome.UNKNOWN);
+        }
         if (e instanceof CompletionException && e.getCause() != null) {
             return of(request, e.getCause());
         }

@@ -102,6 +102,11 @@ public final class Workload implements AutoCloseable {
         this.isChaotic = isChaotic;
     }
 
+    /** Returns whether the workload writes a key. Another writer would replace its writes, which would then seem lost. */
+    public boolean owns(String key) {
+        return key.startsWith(prefix);
+    }
+
     private void every(long millis, Runnable task) {
         var unused = threads.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }

@@ -33,9 +33,16 @@ public record ClusterState(
      * @param next the id of the node that can be added next; empty if none can
      * @param news describes the last change, under way or finished
      * @param told the nodes that know the last step of that change
+     * @param initial how many members there were when the dashboard started
      */
     record Members(
-            long number, String phase, String change, String next, String news, List<GossipNews.Informed> told) {}
+            long number,
+            String phase,
+            String change,
+            String next,
+            String news,
+            List<GossipNews.Informed> told,
+            int initial) {}
 
     /** N, R and W (Dynamo §4.5). */
     public record Config(int n, int r, int w) {}

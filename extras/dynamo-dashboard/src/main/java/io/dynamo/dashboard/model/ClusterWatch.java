@@ -59,6 +59,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final HintTable hints;
     private final GossipNews gossip;
     private final Can can;
+    private final int initial;
     private final Clock clock = Clock.systemUTC();
     // Discards tasks after close, because nodes may still emit events.
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
@@ -92,6 +93,7 @@ public final class ClusterWatch implements AutoCloseable {
         this.gossip = parts.gossip();
         this.store = store;
         this.can = can;
+        this.initial = backend.ids().size();
         hints.whenChanged(this::publishSoon);
         var unused = timer.scheduleWithFixedDelay(this::poll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -220,6 +222,7 @@ public final class ClusterWatch implements AutoCloseable {
         List<String> owners = layout.map(now -> now.placement().owners()).orElse(List.of());
         List<ClusterState.Node> nodes =
                 backend.ids().stream().map(id -> node(id, owners)).toList();
+        hints.retain(nodes.stream().map(ClusterState.Node::id).toList());
         Optional<Membership> members = layout.map(Layout::members);
         boolean isMoving = change.isEmpty()
                 && members.filter(now -> now.phase() != Phase.STABLE).isPresent();
@@ -234,7 +237,8 @@ public final class ClusterWatch implements AutoCloseable {
                         isMoving ? "The ring is changing" : change,
                         can.join() ? backend.nextId().map(NodeIds::shown).orElse("") : "",
                         number <= newsUntil ? news : "",
-                        gossip.informed()),
+                        gossip.informed(),
+                        initial),
                 config(),
                 owners.size(),
                 description.mode(),
@@ -308,12 +312,13 @@ public final class ClusterWatch implements AutoCloseable {
             believed.put(other, belief(id, member));
             if (member.hints() > 0) {
                 kept.put(other, member.hints());
-            } else {
-                hints.none(NodeIds.shown(id), other, asked);
             }
             if (member.missedWrites() > 0) {
                 missed.put(other, member.missedWrites());
             }
+        }
+        if (view.isPresent()) {
+            hints.reported(NodeIds.shown(id), kept.keySet(), asked);
         }
         if (gossip.isUninformed(NodeIds.shown(id))) {
             backend.node(id)

@@ -1,12 +1,12 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.NodeEvent;
+import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.EventLog.Kind;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -28,19 +28,14 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     private final Comparisons comparisons;
     private final GossipNews gossip;
     private final RoundTrips roundTrips;
-    private final BiPredicate<String, String> reaches;
+    private final ClusterBackend backend;
     private final ViewChanges views;
     private final Set<String> slowed = ConcurrentHashMap.newKeySet();
 
     public EventReceiver(
-            String store,
-            Journal journal,
-            EventLog log,
-            KeyHistories keys,
-            Parts parts,
-            BiPredicate<String, String> reaches) {
-        this.reaches = reaches;
-        this.views = new ViewChanges(log);
+            String store, Journal journal, EventLog log, KeyHistories keys, Parts parts, ClusterBackend backend) {
+        this.backend = backend;
+        this.views = new ViewChanges(log, id -> backend.leaving().contains(id));
         this.store = store;
         this.journal = journal;
         this.log = log;
@@ -86,7 +81,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
             return;
         }
         boolean isWatched = keys.isWatched(done.key());
-        var unused = traces.add(done, replica -> isWatched && reaches.test(done.node(), replica))
+        var unused = traces.add(done, replica -> isWatched && backend.reaches(done.node(), replica))
                 .thenAccept(trace -> {
                     roundTrips.add(trace);
                     if (isWatched) {
@@ -107,7 +102,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         if (!store.equals(stored.store())) {
             return;
         }
-        boolean isPassing = reaches.test(stored.node(), stored.target());
+        boolean isPassing = backend.reaches(stored.node(), stored.target());
         hints.stored(stored, isPassing);
         if (!isPassing && keys.isWatched(stored.key())) {
             String holder = NodeIds.shown(stored.node());

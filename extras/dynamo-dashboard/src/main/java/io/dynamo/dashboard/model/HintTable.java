@@ -73,11 +73,16 @@ public final class HintTable {
         return true;
     }
 
-    /** Removes the hints that were stored before a time at which their holder reported none for the target. */
-    synchronized void none(String holder, String target, long millis) {
+    /** Removes a holder's hints from before a time at which it reported hints for these targets only. */
+    synchronized void reported(String holder, Set<String> targets, long millis) {
         hints.values()
-                .removeIf(
-                        hint -> hint.holder().equals(holder) && hint.target().equals(target) && hint.since() < millis);
+                .removeIf(hint ->
+                        hint.holder().equals(holder) && !targets.contains(hint.target()) && hint.since() < millis);
+    }
+
+    /** Removes the hints of former members, and those for them, because no node reports on these any more. */
+    synchronized void retain(List<String> members) {
+        hints.values().removeIf(hint -> !members.contains(hint.holder()) || !members.contains(hint.target()));
     }
 
     /** Returns the last 100 hints, oldest first. */

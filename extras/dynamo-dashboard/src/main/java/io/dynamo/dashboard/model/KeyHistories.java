@@ -113,6 +113,11 @@ public final class KeyHistories {
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));
     }
 
+    /** Forgets the versions of a key that no node stores, and returns their dots. */
+    public synchronized List<String> forgetReplaced(String key) {
+        return isWatched(key) ? of(key).forgetReplaced() : List.of();
+    }
+
     synchronized boolean isWatched(String key) {
         return keys.containsKey(key);
     }

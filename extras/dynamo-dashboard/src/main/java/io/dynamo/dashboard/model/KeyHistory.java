@@ -250,6 +250,14 @@ public final class KeyHistory {
         return record != null && dots.stream().allMatch(dot -> dots(record).contains(dot) || hasReplaced(record, dot));
     }
 
+    /** Forgets the versions that no node stores, and returns their dots. */
+    List<String> forgetReplaced() {
+        List<String> replaced = new ArrayList<>(versions.keySet());
+        records.values().forEach(record -> replaced.removeAll(dots(record)));
+        replaced.forEach(versions::remove);
+        return replaced;
+    }
+
     List<Version> versions() {
         return List.copyOf(versions.values());
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Logs one line when several nodes notice at about the same time that a member is silent, or answers again.
@@ -26,20 +27,23 @@ final class ViewChanges {
     private record Change(String node, String member, boolean isUp) {}
 
     private final EventLog log;
+    private final Predicate<String> isLeaving;
     private final Executor later;
     private final List<Change> changes = new ArrayList<>();
 
-    ViewChanges(EventLog log) {
-        this(log, CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS));
+    /** Ignores members that are leaving or have left, because they are expected to fall silent. */
+    ViewChanges(EventLog log, Predicate<String> isLeaving) {
+        this(log, isLeaving, CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    ViewChanges(EventLog log, Executor later) {
+    ViewChanges(EventLog log, Predicate<String> isLeaving, Executor later) {
+        this.isLeaving = isLeaving;
         this.log = log;
         this.later = later;
     }
 
     synchronized void add(MemberChanged event) {
-        if (event.to() == State.PROBING) {
+        if (event.to() == State.PROBING || isLeaving.test(event.member()) || isLeaving.test(event.node())) {
             return;
         }
         if (changes.isEmpty()) {

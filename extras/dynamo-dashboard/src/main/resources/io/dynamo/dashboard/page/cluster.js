@@ -36,6 +36,9 @@ async function ask(method, path, body) {
   return answer;
 }
 
+/** A read that finds no value has a context as well. */
+const unlessAbsent = (e) => (e.problem?.status === 404 ? e.problem : Promise.reject(e));
+
 /** A URL cannot name the keys `.` and `..`, so they get a tilde in front. */
 const path = (key) => encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
 export const fromPath = (segment) => decodeURIComponent(segment).replace(/^~(~*\.\.?)$/, "$1");
@@ -193,7 +196,9 @@ export class Cluster {
   /** Learns where a key lives and what the nodes hold of it. */
   async open(key) {
     if (!this.places.has(key)) await this.locate(key);
-    if (!this.details.has(key) && (this.isListing || this.keys.has(key))) await this.refresh(key);
+    // An event names all the newest versions, but describes only those that are new.
+    const heads = this.details.get(key)?.heads;
+    if (heads ? this.latest(key).length < heads.length : this.isListing || this.keys.has(key)) await this.refresh(key);
     this.tidy();
   }
 
@@ -283,7 +288,6 @@ export class Cluster {
   async contextOf(key, dots) {
     if (!dots.length) return undefined;
     const one = dots.length === 1 && this.versionsOf(key, dots)[0]?.context;
-    const unlessAbsent = (e) => (e.problem?.status === 404 ? e.problem : Promise.reject(e));
     if (one) return one;
     const known = (this.versions.get(key) ?? []).map(({ name }) => name);
     const { context, siblings = [] } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
@@ -299,6 +303,17 @@ export class Cluster {
   async delete(key, dots, via) {
     const query = Object.entries({ context: await this.contextOf(key, dots), node: via }).filter(([, value]) => value);
     return this.finish("delete", key, this.own(ask("DELETE", `data/${path(key)}?${new URLSearchParams(query)}`)), via);
+  }
+
+  /** Deletes a key without a picture, and forgets its history. Only the tombstone stays. */
+  async clear(key) {
+    if (this.heads(key).length) {
+      const { context } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
+      await this.arrived(key, await this.own(ask("DELETE", `data/${path(key)}?context=${context}`)));
+    }
+    if (!this.versions.has(key)) return;
+    const { forgotten } = await ask("DELETE", `versions/${path(key)}`);
+    this.versions.set(key, this.versions.get(key).filter(({ dot }) => !forgotten.includes(dot)));
   }
 
   get(key, via) {
@@ -388,6 +403,7 @@ export class Cluster {
   get slowDisks() { return this.ids.filter((id) => this.nodes.get(id).diskDelayMillis); }
   link(a, b) { return [a, b].sort().join(" "); }
   get cuts() { return new Set(this.faults.filter(({ cut }) => cut).map(({ from, to }) => this.link(from, to))); }
+  isSplit(side) { return this.ids.every((other) => side.includes(other) || side.every((id) => this.cuts.has(this.link(id, other)))); }
   reaches(a, b) { return a === b || (this.isUp(a) && this.isUp(b) && !this.cuts.has(this.link(a, b))); }
 
   async change(method, path, body) {

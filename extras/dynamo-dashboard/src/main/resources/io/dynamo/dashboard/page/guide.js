@@ -37,7 +37,7 @@ export function createGuide(ui, tours) {
   let played;
   let doing = "";
 
-  /** Everything works, nothing else writes, and N, R and W are those of the paper. */
+  /** Everything works, nothing else writes, N, R and W are those of the paper, there are as many nodes as at first, and the story's key has no value. */
   async function prepare(tour) {
     const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), PATIENCE);
     ui.via("");
@@ -46,9 +46,12 @@ export function createGuide(ui, tours) {
     await settled();
     await played?.undo?.();
     played = tour;
+    for (let missing = cluster.members.initial - cluster.ids.length; missing > 0 && cluster.members.next; missing--) await ui.add();
     const n = Math.min(3, cluster.ids.length);
     await cluster.configure({ n, r: Math.min(2, n), w: Math.min(2, n) });
     await settled();
+    for (const id of cluster.ids.slice(cluster.members.initial)) await ui.remove(id);
+    if (tour.key) await cluster.open(tour.key).then(() => cluster.clear(tour.key));
     await ui.calm();
     await ui.open(tour.key ?? ui.key);
     if (tour.tab) ui.tab(tour.tab);

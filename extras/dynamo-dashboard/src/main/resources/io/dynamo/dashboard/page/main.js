@@ -58,7 +58,8 @@ const openKey = (key) => (page.opening = attempt(async () => {
   address.set({ key });
   page.key = key;
   $("key").value = key;
-  await cluster.open(key);
+  page.isUnplaced = false;
+  await cluster.open(key).catch((e) => { page.isUnplaced = e.problem?.status === 503; throw e; });
   if (page.key !== key) return;
   page.pair = null;
   page.chosen = cluster.latest(key).map(({ dot }) => dot);
@@ -176,7 +177,14 @@ const cut = (a, b) => cluster.can.cut && attempt(async () => {
   ring.sync();
   render();
 });
-const split = (side) => attempt(async () => { await cluster.split(side); say("The network is split", `${and(side)} cannot reach the others.`); ring.sync(); render(); });
+const split = (side) => attempt(async () => {
+  await cluster.split(side);
+  // Meanwhile a node may have joined, or a link been mended.
+  if (cluster.isSplit(side)) say("The network is split", `${and(side)} cannot reach the others.`);
+  else say("The network is not split", "Some link between the two sides still works.");
+  ring.sync();
+  render();
+});
 const work = (isOn, chaos) => attempt(async () => { await cluster.work(isOn, chaos); render(); });
 const heal = () => attempt(async () => {
   const started = performance.now();
@@ -439,7 +447,7 @@ function drawPanel() {
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
   if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours.offer() });
-  if (page.tab === "quorum") drawQuorum(panel, { cluster, configure });
+  if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, isSure: (config) => outlook(cluster, page.key, config).isSure });
   if (page.tab === "log") drawLog(panel, { cluster, recall });
   if (page.tab === "code") drawCode(panel, common);
   if (focused >= 0) panel.querySelectorAll("button, input")[focused]?.focus({ preventScroll: true });
@@ -475,6 +483,8 @@ function tick() {
     for (const part of document.querySelectorAll("main, .story, .tunables")) /** @type {HTMLElement} */ (part).inert = isSilent;
     if (!isSilent) render();
   }
+  // A key that was opened while no node ran has no owners yet.
+  if (page.isUnplaced && cluster.ids.some((id) => cluster.isUp(id) && !cluster.isLeaving(id))) openKey(page.key);
   if (!isSilent && !document.hidden) compareAll();
   if (!isSilent && !document.hidden && (page.tab === "hints" || page.tab === "gossip")) renderPanel();
 }

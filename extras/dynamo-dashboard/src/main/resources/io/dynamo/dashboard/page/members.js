@@ -59,7 +59,8 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
 
   const remove = (id) => follow(() => cluster.remove(id),
     (plan) => [changeWords(cluster) || `${id} is leaving`, `${and(plan.moves.map(({ to }) => to))} take over its ${count(plan)}. Reads and writes go on.`],
-    () => (cluster.ids.includes(id) ? [`${id} could not leave`, "The log says why."] : [`${id} has left`, "The others have all its keys."]));
+    ({ down }) => (cluster.ids.includes(id) ? [`${id} could not leave`, "The log says why."]
+      : [`${id} has left`, down ? "It was down, so it handed nothing over: a write that no other node had is lost." : "The others have all its keys."]));
 
   function render() {
     const { change, next } = cluster.members;

@@ -22,9 +22,11 @@ export function waitingWords(cluster) {
 
 /** What a read and a write can expect with these settings. R + W > N promises something only while the owners themselves answer. */
 export function outlook(cluster, key, config) {
-  const { fresh, short, also } = consequence(config, cluster.workload);
-  const doubt = unreadable(cluster, key) || (fresh ? doubtful(cluster, key, config) : "");
-  return { isSure: fresh && !doubt, reads: doubt || short, also: standIns(cluster, key, config) || also };
+  const overlap = config.r + config.w > config.n;
+  const doubt = unreadable(cluster, key) || (overlap ? doubtful(cluster, key, config) : "");
+  const isSure = overlap && !doubt;
+  const { short, also } = consequence(config, cluster.workload, isSure);
+  return { isSure, reads: doubt || short, also: standIns(cluster, key, config) || also };
 }
 
 const holds = ({ own, hint }, version) => [...own, ...(hint?.versions ?? [])].includes(version);

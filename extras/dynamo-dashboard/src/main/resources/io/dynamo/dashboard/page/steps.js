@@ -43,8 +43,9 @@ export function createSteps(ui) {
     at: (i) => cluster.listOf(ui.key)[i],
     /** The owners that run, and hold all the newest versions. */
     holders: () => cluster.primaries(ui.key).filter((id) => cluster.isUp(id) && held(id).length && isCurrent(id)),
-    /** Which fallback keeps a write for which owner, by its trace. */
-    kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost).map(({ to, hint }) => ({ holder: to, target: and(hint.split(", ")) }))[0],
+    /** Which fallback keeps a write for which owner, by its trace. A hint also names owners that were only slow; they do not count. */
+    kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost)
+      .map(({ to, hint }) => ({ holder: to, target: and(hint.split(", ").filter((id) => !cluster.reaches(to, id))) })).find(({ target }) => target),
     /** Writes a value that replaces the named versions, or else all. */
     put(value, { after = cluster.latest(ui.key).map(({ name }) => name), via = "" } = {}) {
       return send("put", via, () => { ui.type(value, after); return ui.put(value); });

@@ -125,7 +125,7 @@ function splitCart(ui) {
         [`The cart is on ${and(holders())}`, "Next, the links between two halves of the cluster are cut."]),
 
       step(() => "Split the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
-        (side.some((id) => cluster.reaches(id, other))
+        (!cluster.isSplit(side)
           ? ["The network is not split", "The log says why."]
           : [`${and(side)} cannot reach the others`, haveNoticed ? "Each half believes that the other one is down." : "Not all of them have noticed yet."])),
 
@@ -237,10 +237,6 @@ function join(ui) {
     title: "The cluster needs one more node. How much has to move?",
     text: "Only its share. That is what *consistent hashing* is for.",
     lacks: () => (cluster.members.next ? "" : "No more nodes can be added."),
-    async undo() {
-      if (isMember() && cluster.ids.length > cluster.config.n) await ui.remove(joined);
-      joined = "";
-    },
     steps: [
       step(() => "Show what would move", async () => { plan = await ui.preview(); }, () => (plan
         ? [`${plan.moves.reduce((sum, { partitions }) => sum + partitions, 0)} of ${cluster.partitions} partitions would move`,

@@ -13,7 +13,7 @@ class ViewChangesTest {
 
     private final EventLog log = new EventLog(new Journal(0));
     private final List<Runnable> later = new ArrayList<>();
-    private final ViewChanges changes = new ViewChanges(log, later::add);
+    private final ViewChanges changes = new ViewChanges(log, "f"::equals, later::add);
 
     @Test
     void sameChange_seenBySeveralNodes_isLoggedOnce() {
@@ -28,6 +28,15 @@ class ViewChangesTest {
         assertThat(log.lines(0, 10))
                 .extracting(EventLog.Line::text)
                 .containsExactly("E has an answer from A and B again", "A, B and C have no answer from E");
+    }
+
+    @Test
+    void silence_ofANodeThatLeaves_isNotLogged() {
+        changes.add(change("a", "f", State.UP, State.UNREACHABLE));
+        changes.add(change("f", "a", State.UP, State.UNREACHABLE));
+        later.forEach(Runnable::run);
+
+        assertThat(log.lines(0, 10)).isEmpty();
     }
 
     private static MemberChanged change(String node, String member, State from, State to) {
