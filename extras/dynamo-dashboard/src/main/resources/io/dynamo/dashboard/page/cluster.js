@@ -401,6 +401,7 @@ export class Cluster {
   isLeaving(id) { return !!this.nodes.get(id)?.leaving; }
   isPaused(id) { return !!this.nodes.get(id)?.paused; }
   get slowDisks() { return this.ids.filter((id) => this.nodes.get(id).diskDelayMillis); }
+  get isBroken() { return this.ids.some((id) => !this.isUp(id)) || this.faults.length > 0 || this.slowDisks.length > 0; }
   link(a, b) { return [a, b].sort().join(" "); }
   get cuts() { return new Set(this.faults.filter(({ cut }) => cut).map(({ from, to }) => this.link(from, to))); }
   isSplit(side) { return this.ids.every((other) => side.includes(other) || side.every((id) => this.cuts.has(this.link(id, other)))); }

@@ -120,7 +120,7 @@ function merge(value = reconcile(cluster.heads(page.key))) {
 
 const kill = (id) => attempt(async () => {
   await cluster.kill(id);
-  say(`${id} is down`, lost(id));
+  if (!cluster.isUp(id)) say(`${id} is down`, lost(id));
   refresh();
   render();
 });
@@ -128,8 +128,8 @@ const kill = (id) => attempt(async () => {
 const revive = (id) => attempt(async () => {
   const started = performance.now();
   const { hintsDelivered } = await cluster.revive(id);
-  if (hintsDelivered && !(await cluster.handedOver(started))) say(`${id} is back`, `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} handed over to it.`);
-  if (!hintsDelivered) say(`${id} is back`, missed(id));
+  const isShown = hintsDelivered && (await cluster.handedOver(started));
+  if (!isShown && cluster.isUp(id)) say(`${id} is back`, hintsDelivered ? `${hintsDelivered === 1 ? "A hint was" : `${hintsDelivered} hints were`} handed over to it.` : missed(id));
   refresh();
   render();
 });
@@ -192,7 +192,8 @@ const heal = () => attempt(async () => {
   await cluster.heal();
   if (waited) await cluster.handedOver(started);
   const isWaiting = Object.keys(cluster.waitingFor()).length > 0;
-  if (!page.isPlaying) say("Everything works again", isWaiting ? "What waited is being handed over." : waited ? "What waited is handed over." : "Nothing had to be handed over.");
+  // Healing takes a while, and something else may have broken meanwhile.
+  if (!page.isPlaying && !cluster.isBroken) say("Everything works again", isWaiting ? "What waited is being handed over." : waited ? "What waited is handed over." : "Nothing had to be handed over.");
   refresh();
   render();
 });
@@ -335,7 +336,7 @@ function renderHealth() {
   const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", waits].filter(Boolean);
   $("health").textContent = parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
-  $("heal").hidden = !cluster.can.fail || (!down.length && !paused.length && !cluster.faults.length && !disks.length);
+  $("heal").hidden = !cluster.can.fail || !cluster.isBroken;
 }
 
 function renderTunables() {
