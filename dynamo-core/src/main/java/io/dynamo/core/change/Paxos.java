@@ -1,5 +1,6 @@
 package io.dynamo.core.change;
 
+import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
@@ -183,7 +184,7 @@ final class Paxos {
             // One of the two nodes knows an earlier state, and soon learns the latest one.
             return;
         }
-        if (ballot.hasState() && isDamaged(ballot.state())) {
+        if (isAbsurd(ballot.round()) || (ballot.hasState() && isDamaged(ballot.state(), ballot.number()))) {
             return;
         }
         lastBallotNanos = services.runtime().nanoTime();
@@ -208,13 +209,23 @@ final class Paxos {
         services.meta().sync(MetaKey.VOTE.put(next.bytes()), () -> answer.accept(granted), this::logNotStored);
     }
 
-    /** A vote for a state that cannot be read would stop this node, also after each restart. Its sender repeats it. */
-    private boolean isDamaged(byte[] state) {
+    /**
+     * Rounds grow far slower than the milliseconds of the wall clock. Unlike a fixed limit, this one always leaves room
+     * for a higher round.
+     */
+    private boolean isAbsurd(long round) {
+        return round > services.runtime().wallMillis();
+    }
+
+    /** A vote for a state that cannot be read or is no successor would block this node, also after each restart. */
+    private boolean isDamaged(byte[] state, long number) {
         try {
-            ClusterStateCodec.decode(state);
-            return false;
+            return ClusterStateCodec.decode(state).number() != number;
         } catch (IllegalArgumentException e) {
-            LOG.warn("node {}: ignored a message of a vote: {}", services.id(), e.getMessage());
+            LOG.warn(
+                    "node {}: ignored a message of a vote: {}",
+                    services.id(),
+                    ForeignText.shown(String.valueOf(e.getMessage())));
             return true;
         }
     }
@@ -228,13 +239,17 @@ final class Paxos {
 
     /** Counts the answer of a voter. */
     void onResponse(String voter, BallotResponse response, ClusterState current) {
+        if (isAbsurd(response.promised())) {
+            return;
+        }
         highestRound = Math.max(highestRound, response.promised());
         Proposal proposal = running;
         if (proposal == null
+                || !proposal.voters.contains(voter)
                 || response.number() != proposal.number
                 || response.round() != proposal.round
                 || response.hasState() != proposal.isSecondPhase
-                || response.acceptedRound() > 0 && isDamaged(response.accepted())) {
+                || response.acceptedRound() > 0 && isDamaged(response.accepted(), proposal.number)) {
             return;
         }
         if (!response.isGranted()) {

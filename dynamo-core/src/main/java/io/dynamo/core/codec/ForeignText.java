@@ -18,4 +18,17 @@ public final class ForeignText {
         String start = text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "...";
         return INVISIBLE.matcher(start).replaceAll("?");
     }
+
+    /**
+     * Returns a text that is safe as it is, and may therefore be kept.
+     *
+     * @throws IllegalArgumentException if it is not safe
+     */
+    static String checked(String field, String text) {
+        if (text.length() > CHARS_MAX || INVISIBLE.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    field + " '" + shown(text) + "'; allowed: at most " + CHARS_MAX + " visible characters");
+        }
+        return text;
+    }
 }

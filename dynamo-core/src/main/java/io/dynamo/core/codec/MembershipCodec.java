@@ -2,6 +2,7 @@ package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
+import static io.dynamo.core.codec.ForeignText.checked;
 
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
@@ -22,6 +23,8 @@ import java.util.List;
 
 /** Encodes the messages about members: heartbeats, probes, gossip and changes of the cluster state. */
 final class MembershipCodec {
+
+    private static final int JOIN_BYTES_MAX = 256 << 10;
 
     static final List<Row> ROWS = List.of(
             Row.of(
@@ -134,17 +137,31 @@ final class MembershipCodec {
                             .addAllSettings(map(join.settings(), MembershipCodec::encode))
                             .setDirectory(join.directory())
                             .setProof(wrap(join.proof()))),
-                    Wire.Envelope::getJoin,
+                    MembershipCodec::joinOf,
                     in -> new JoinRequest(
-                            in.getCluster(),
-                            new Address(in.getHost(), in.getPort()),
+                            checked("cluster", in.getCluster()),
+                            address(in.getHost(), in.getPort()),
                             in.getWeight(),
-                            in.getZone(),
+                            checked("zone", in.getZone()),
                             map(in.getSettingsList(), MembershipCodec::decode),
                             in.getDirectory(),
                             in.getProof().toByteArray())));
 
     private MembershipCodec() {}
+
+    /** Checks the sender and the size of a request to join, which any caller may send. */
+    private static Wire.JoinRequest joinOf(Wire.Envelope in) {
+        checked("node id", in.getFrom());
+        int bytes = in.getJoin().getSerializedSize();
+        if (bytes > JOIN_BYTES_MAX) {
+            throw new IllegalArgumentException("a request to join of " + bytes + " bytes; allowed: " + JOIN_BYTES_MAX);
+        }
+        return in.getJoin();
+    }
+
+    private static Address address(String host, int port) {
+        return new Address(checked("host", host), port);
+    }
 
     private static Wire.Handshake.Builder encode(Handshake handshake) {
         Handshake.DirectoryState state = handshake.state();
@@ -195,7 +212,7 @@ final class MembershipCodec {
                 in.getClusterState(),
                 in.getCopying(),
                 in.getWallMillis(),
-                in.getHost().isEmpty() ? null : new Address(in.getHost(), in.getPort()));
+                in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()));
     }
 
     private static Wire.Setting encode(Handshake.Setting setting) {
@@ -206,7 +223,7 @@ final class MembershipCodec {
     }
 
     private static Handshake.Setting decode(Wire.Setting in) {
-        return new Handshake.Setting(in.getName(), in.getValue());
+        return new Handshake.Setting(checked("setting", in.getName()), checked("value", in.getValue()));
     }
 
     private static Wire.StartupCheckpoint.Builder encode(StartupCheckpoint checkpoint) {

@@ -2,6 +2,7 @@ package io.dynamo.core.membership;
 
 import io.dynamo.api.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.change.NoticeFilter;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.link.DetectorState;
 import io.dynamo.core.link.FailureDetector;
@@ -63,6 +64,7 @@ public final class Membership {
     private final ClusterStates states;
     private final FailureDetector detector;
     private final DataDirectoryRegistry directories;
+    private final NoticeFilter notices;
     private final Gossip gossip;
     private final DataLossDetector dataLoss;
     private final DirectoryHighWaterMarks directoryHighWaterMarks;
@@ -94,6 +96,7 @@ public final class Membership {
         List<Handshake.Setting> agreed = SharedSettings.of(services.settings());
         this.directories = new DataDirectoryRegistry(services, links.keySet());
         this.states = new ClusterStates(services, all, lanes, state, directories::admit);
+        this.notices = new NoticeFilter(services, all, states, session);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
         this.dataLoss = new DataLossDetector(services, links.values(), states::current);
         this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
@@ -290,6 +293,9 @@ public final class Membership {
 
     /** Handles a heartbeat, an answer to one, or a gossip message. */
     public void onMessage(Envelope envelope) {
+        if (!notices.admits(envelope)) {
+            return;
+        }
         Message message = envelope.message();
         PeerLink link = links.get(envelope.from());
         if (states.handle(envelope.from(), message) || link == null) {
@@ -300,17 +306,17 @@ public final class Membership {
             onHandshake(link, handshake);
         } else if (message instanceof HandshakeResponse response) {
             onHandshakeResponse(link, response);
-        } else if (link.isLinked() && envelope.session() == session()) {
+        } else {
             gossip.onMessage(link, message);
         }
     }
 
     /**
-     * Sends the cluster state to an unlinked node that knows an earlier one. A node whose request was rejected asks for
+     * Sends the cluster state to an unlinked or removed node that knows an earlier one. A node whose request was rejected asks for
      * it this way too.
      */
     private void sendStateIfBehind(PeerLink link, Handshake handshake) {
-        if (!handshake.state().isLinked()
+        if ((link.isRemoved() || !handshake.state().isLinked())
                 && handshake.clusterState() < states.number()
                 && handshake.cluster().equals(services.settings().cluster().name())) {
             states.sendTo(link);

@@ -12,8 +12,8 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 
 /**
- * Rejects requests that were sent to another incarnation of this node, use another placement, or are too old. Thread:
- * any.
+ * Rejects requests that were sent to another incarnation of this node, use another placement, come from a removed
+ * member, or are too old. Thread: any.
  */
 final class RequestFilter {
 
@@ -30,7 +30,7 @@ final class RequestFilter {
             reject(caller, Rejection.Reason.STALE_SESSION);
             return false;
         }
-        if (envelope.placement() != membership.placement()) {
+        if (envelope.placement() != membership.placement() || caller.peer().isRemoved()) {
             rejectPlacement(caller);
             return false;
         }

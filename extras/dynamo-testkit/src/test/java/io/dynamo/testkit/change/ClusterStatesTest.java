@@ -102,7 +102,8 @@ class ClusterStatesTest {
             cluster.changeEngine("c", new TestEngine());
 
             startWith(cluster, "a", removed);
-            startWith(cluster, "c", removed.join(first.members().get(2)));
+            Address address = first.members().get(2).address();
+            startWith(cluster, "c", removed.join(new Member("c", address, 1, "", Standing.JOINED, 7)));
             cluster.time.run(TestCluster.SECOND.multipliedBy(5));
 
             assertThat(cluster.node("c").health().problem()).doesNotStartWith(ClusterState.REMOVED);
