@@ -25,8 +25,8 @@ public interface ClusterAdmin {
     Membership members();
 
     /**
-     * Returns the data that a change would move, without making the change. Asks an owner of each moving partition for
-     * its size, for about 10 s at most.
+     * Returns the data that a change would move, and its consequences, without making the change. Asks an owner of each
+     * moving partition for its size, for about 10 s at most.
      *
      * @return the members and moves at the start of the change. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible, such as the departure of the last member;
@@ -38,10 +38,11 @@ public interface ClusterAdmin {
     /**
      * Changes the cluster. Clients can read and write throughout. Repeating a command waits for the same change to
      * finish. A join begins when the new node is opened, with its own weight and zone; this method waits up to ten
-     * minutes for it.
+     * minutes for it. A change whose plan lists consequences is refused, unless it is {@linkplain MemberChange#forced
+     * forced}.
      *
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
-     *     with an {@link IllegalArgumentException} if the change is not possible; with a
+     *     with an {@link IllegalArgumentException} if the change is not possible, or refused; with a
      *     {@link java.util.concurrent.CancellationException} if it was aborted, or the new node did not start; with a
      *     {@link SecurityException} if the certificate of a remote client does not allow changes; or with an
      *     {@link IllegalStateException} if its outcome is unknown, as when no majority of the members agrees within 20
@@ -52,14 +53,24 @@ public interface ClusterAdmin {
     /**
      * The members of the cluster.
      *
-     * @param number the number of changes so far
+     * @param number grows with each step of a change
      * @param phase the step that is in progress
      * @param members the members that were not removed, sorted by id
      * @param moves the partitions that move to other owners; empty if none does
      * @param quorums N, R and W that requests use now: first of the stores that the configuration does not name, then of
      *     each other store
+     * @param waitsFor the ids of the members that hold up the change: those that are down, or else those that still
+     *     copy data or hand it off
+     * @param consequences the harm that a member's departure would do, one sentence each; only a plan has any
      */
-    record Membership(long number, Phase phase, List<Member> members, List<Move> moves, List<StoreQuorum> quorums) {
+    record Membership(
+            long number,
+            Phase phase,
+            List<Member> members,
+            List<Move> moves,
+            List<StoreQuorum> quorums,
+            List<String> waitsFor,
+            List<String> consequences) {
 
         /**
          * Returns N, R and W of a store.
@@ -90,10 +101,11 @@ public interface ClusterAdmin {
      *
      * @param address host and port at which others reach it; empty if the cluster waits for its first start
      * @param zone its zone; empty if zones are not used
+     * @param isUp whether the node that answers has a link to it
      * @param isLeaving whether it is handing its partitions over
      * @param copying how many partitions it has yet to copy, as it last reported
      */
-    record Member(String id, String address, String zone, boolean isLeaving, int copying) {}
+    record Member(String id, String address, String zone, boolean isUp, boolean isLeaving, int copying) {}
 
     /**
      * A partition that moves. If stores differ in N, it has a move for each N whose owners change.

@@ -1,32 +1,49 @@
 package io.dynamo.api;
 
+import java.util.List;
 import java.util.Objects;
 
 /**
  * A change of the members of a cluster, for {@link ClusterAdmin}.
  *
- * @param node the id of the node; empty for {@link Kind#ABORT}
+ * @param nodes the id of the node; none for {@link Kind#ABORT}, one or more for {@link Kind#REMOVE}
  * @param successor the id of the node that takes its place; empty except for {@link Kind#REPLACE}
  * @param weight {@code node.weight} of a node that joins, 1 to 1,000; otherwise 1
  * @param zone {@code node.zone} of a node that joins; otherwise empty
+ * @param isForced whether the change is made in spite of its consequences
  */
-public record MemberChange(Kind kind, String node, String successor, int weight, String zone) implements ClusterChange {
+public record MemberChange(Kind kind, List<String> nodes, String successor, int weight, String zone, boolean isForced)
+        implements ClusterChange {
 
     private static final int WEIGHT_MAX = 1_000;
 
-    /** Refuses null, and a weight out of range. */
+    /** Refuses null, a wrong number of nodes, and a weight out of range. */
     public MemberChange {
         Objects.requireNonNull(kind, "kind");
-        Objects.requireNonNull(node, "node");
+        nodes = List.copyOf(nodes);
         Objects.requireNonNull(successor, "successor");
         Objects.requireNonNull(zone, "zone");
+        if (kind == Kind.REMOVE ? nodes.isEmpty() : nodes.size() != (kind == Kind.ABORT ? 0 : 1)) {
+            throw new IllegalArgumentException("nodes = " + nodes + " for " + kind
+                    + "; allowed: none for ABORT, one or more for REMOVE, else one");
+        }
         if (weight < 1 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException("weight = " + weight + "; allowed: 1 to " + WEIGHT_MAX);
         }
     }
 
-    private MemberChange(Kind kind, String node, String successor) {
-        this(kind, node, successor, 1, "");
+    private MemberChange(Kind kind, String successor, String... nodes) {
+        this(kind, List.of(nodes), successor, 1, "", false);
+    }
+
+    /** {@return the id of the first node; empty if there is none} */
+    public String node() {
+        return nodes.isEmpty() ? "" : nodes.get(0);
+    }
+
+    /** {@return the same change, to be made in spite of the consequences that its plan lists} */
+    public MemberChange forced() {
+        return new MemberChange(kind, nodes, successor, weight, zone, true);
     }
 
     /** The kinds of changes. */
@@ -45,7 +62,7 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
 
     /** Creates the change in which a node joins. */
     public static MemberChange join(String node) {
-        return new MemberChange(Kind.JOIN, node, "");
+        return new MemberChange(Kind.JOIN, "", node);
     }
 
     /**
@@ -55,17 +72,20 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
      * @param zone its {@code node.zone}; may be empty
      */
     public static MemberChange join(String node, int weight, String zone) {
-        return new MemberChange(Kind.JOIN, node, "", weight, zone);
+        return new MemberChange(Kind.JOIN, List.of(node), "", weight, zone, false);
     }
 
     /** Creates the change in which a member leaves. */
     public static MemberChange leave(String node) {
-        return new MemberChange(Kind.LEAVE, node, "");
+        return new MemberChange(Kind.LEAVE, "", node);
     }
 
-    /** Creates the change in which a dead member is removed. */
-    public static MemberChange remove(String node) {
-        return new MemberChange(Kind.REMOVE, node, "");
+    /**
+     * Creates the change in which dead members are removed. If a majority is gone for good, name all members that are
+     * down and force the change: the others then decide without a vote.
+     */
+    public static MemberChange remove(String... nodes) {
+        return new MemberChange(Kind.REMOVE, "", nodes);
     }
 
     /**
@@ -77,11 +97,11 @@ public record MemberChange(Kind kind, String node, String successor, int weight,
      * @param successor the id of the new node
      */
     public static MemberChange replace(String node, String successor) {
-        return new MemberChange(Kind.REPLACE, node, successor);
+        return new MemberChange(Kind.REPLACE, successor, node);
     }
 
     /** Creates the change that rolls back the current one. */
     public static MemberChange abort() {
-        return new MemberChange(Kind.ABORT, "", "");
+        return new MemberChange(Kind.ABORT, "");
     }
 }

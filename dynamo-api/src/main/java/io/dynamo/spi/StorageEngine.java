@@ -90,6 +90,15 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
+     * Returns how many more bytes fit. A member may not leave if its data would fill the others.
+     *
+     * @return {@link Long#MAX_VALUE} if the engine cannot tell
+     */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Returns a sequence number of the durable data. It grows with each write and never falls, not even across
      * restarts. The other members remember it and so notice when an older copy of the data directory is restored.
      *

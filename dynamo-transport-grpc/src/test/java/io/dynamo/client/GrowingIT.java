@@ -141,7 +141,10 @@ class GrowingIT {
                 assertNothingIsLost(one, two, a, three.cluster().node("c"), d);
 
                 three.cluster().kill("c");
-                d.admin().change(MemberChange.remove("c")).toCompletableFuture().join();
+                d.admin()
+                        .change(MemberChange.remove("c").forced())
+                        .toCompletableFuture()
+                        .join();
                 assertNothingIsLost(one, two, a, d);
                 awaitMembers(a, "a", "d");
 
@@ -285,7 +288,7 @@ class GrowingIT {
                 DynamoClient client = DynamoClient.connect(three.seed("a"))) {
             three.cluster().kill("b");
             three.cluster().kill("c");
-            assertThat(client.admin().change(MemberChange.remove("c")))
+            assertThat(client.admin().change(MemberChange.remove("c").forced()))
                     .failsWithin(Duration.ofMinutes(1))
                     .withThrowableThat()
                     .havingCause()
@@ -347,7 +350,10 @@ class GrowingIT {
             notes.put("todo", "milk", Context.none());
             try (DynamoNode b = join("b", one.seed("a"), "transport.grpc.port", port)) {
                 awaitMembers(b, "a", "b");
-                b.admin().change(MemberChange.leave("a")).toCompletableFuture().join();
+                b.admin()
+                        .change(MemberChange.leave("a").forced())
+                        .toCompletableFuture()
+                        .join();
                 one.cluster().kill("a");
 
                 Awaitility.await()

@@ -24,6 +24,7 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -141,6 +142,15 @@ public final class ClusterStates {
     /** Returns whether a state is the latest one that this node knows, and it has not proposed a successor. */
     boolean mayPropose(ClusterState state) {
         return state == latest && !paxos.isRunning();
+    }
+
+    /** Returns whether a state is the latest one that this node knows, and some members are linked and use it. */
+    boolean isCommon(ClusterState state, List<String> ids) {
+        return state == latest
+                && ids.stream()
+                        .map(links::get)
+                        .allMatch(link -> link != null
+                                && (link.isSelf() || link.isLinked() && link.clusterState() == state.number()));
     }
 
     /** Starts to lead changes; {@code catchingUp} says whether this node has data to recover or to hand off. */

@@ -55,6 +55,26 @@ public final class Proposer {
         return change(how, CHANGE_LIMIT_NANOS, states::adopt);
     }
 
+    /**
+     * Changes the state without a vote, because a majority is gone for good. All remaining members must know the current
+     * state, so that none of them has acted on a later one.
+     */
+    public CompletableFuture<ClusterState> overrule(UnaryOperator<ClusterState> how) {
+        ClusterState before = states.current();
+        return CompletableFuture.supplyAsync(
+                        () -> how.apply(before).overruling(), services.runtime().callbacks())
+                .thenApplyAsync(
+                        successor -> {
+                            if (!states.isCommon(before, successor.currentIds())) {
+                                throw new IllegalStateException("the remaining members " + successor.currentIds()
+                                        + " do not all know " + before + " yet: try again in a few seconds");
+                            }
+                            states.chosen(successor);
+                            return successor;
+                        },
+                        services.control()::execute);
+    }
+
     /** Proposes once; the caller retries. A node that has died is therefore not proposed again. */
     CompletableFuture<ClusterState> changeAtOnce(UnaryOperator<ClusterState> how) {
         return change(how, 0, states::chosen);
@@ -114,11 +134,13 @@ public final class Proposer {
     private void again(Change change) {
         if (services.runtime().nanoTime() >= change.deadlineNanos()) {
             change.result()
-                    .completeExceptionally(new IllegalStateException(
-                            "no majority of " + states.current().voters() + " has agreed within "
-                                    + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
-                                    + " s, or another change is running; if the vote had begun,"
-                                    + " the change may still take effect when a majority is back: see members()"));
+                    .completeExceptionally(
+                            new IllegalStateException(
+                                    "no majority of " + states.current().voters() + " has agreed within "
+                                            + TimeUnit.NANOSECONDS.toSeconds(CHANGE_LIMIT_NANOS)
+                                            + " s, or another change is running; if the vote had begun,"
+                                            + " the change may still take effect when a majority is back: see members()."
+                                            + " If the majority is gone for good, remove all members that are down with one forced command"));
             return;
         }
         // Two nodes that propose at the same time must not keep colliding.

@@ -25,10 +25,11 @@ final class TransferCodec {
             Row.of(
                     MessageCase.SIZE_RESPONSE,
                     SizeResponse.class,
-                    (out, size) -> out.setSizeResponse(
-                            Wire.SizeResponse.newBuilder().addAllStores(map(size.stores(), TransferCodec::encode))),
+                    (out, size) -> out.setSizeResponse(Wire.SizeResponse.newBuilder()
+                            .addAllStores(map(size.stores(), TransferCodec::encode))
+                            .setFreeBytes(size.freeBytes())),
                     Wire.Envelope::getSizeResponse,
-                    in -> new SizeResponse(map(in.getStoresList(), TransferCodec::decode))),
+                    in -> new SizeResponse(map(in.getStoresList(), TransferCodec::decode), in.getFreeBytes())),
             Row.of(
                     MessageCase.RANGE,
                     RangeRequest.class,

@@ -56,6 +56,11 @@ final class CloseShieldStorageEngine implements StorageEngine {
     }
 
     @Override
+    public long freeBytes() {
+        return engine.freeBytes();
+    }
+
+    @Override
     public boolean isFull() {
         return engine.isFull();
     }

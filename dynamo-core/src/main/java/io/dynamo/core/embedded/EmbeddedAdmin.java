@@ -8,6 +8,7 @@ import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
+import io.dynamo.core.embedded.Consequences.Survey;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,13 +46,27 @@ final class EmbeddedAdmin implements ClusterAdmin {
     // Fails when the node is closed: it would never learn that a change has ended.
     private final CompletableFuture<Membership> closed = new CompletableFuture<>();
 
+    private record Preview(ClusterState before, ClusterState after, Survey survey) {}
+
     EmbeddedAdmin(NodeCore core) {
         this.core = core;
     }
 
     @Override
     public Membership members() {
-        return shown(core.membership().state());
+        ClusterState state = core.membership().state();
+        return shown(state, Collections.emptyMap(), waitsFor(state), List.of());
+    }
+
+    /** Members that have no link to another one report that they are catching up, but they are not the cause. */
+    private List<String> waitsFor(ClusterState state) {
+        List<Peer> peers = state.phase() == ClusterState.Phase.STABLE
+                ? List.of()
+                : core.membership().peers();
+        Predicate<Peer> holdsUp = peers.stream().allMatch(Peer::isLinked)
+                ? peer -> peer.isSelf() ? core.isCatchingUp() : peer.isCatchingUp()
+                : peer -> !peer.isLinked();
+        return peers.stream().filter(holdsUp).map(Peer::id).toList();
     }
 
     @Override
@@ -63,19 +79,80 @@ final class EmbeddedAdmin implements ClusterAdmin {
                     "node " + core.id() + " is computing " + PLANS_MAX + " plans already: try again in a second",
                     Duration.ofSeconds(1)));
         }
-        // Not on the caller's thread, which may be a network thread: choosing the next owners can take seconds.
-        return unlessClosed(CompletableFuture.supplyAsync(
-                        () -> successor(core.membership().state(), change),
-                        core.runtime().callbacks())
-                .thenCompose(this::sized)
+
+        return unlessClosed(preview(change)
+                .thenApply(preview -> shown(preview, change))
                 .whenComplete((plan, failure) -> plans.decrementAndGet()));
     }
 
-    private CompletableFuture<Membership> sized(ClusterState next) {
+    /** Computes the successor of the current state, and asks the members what it would mean for them. */
+    private CompletableFuture<Preview> preview(ClusterChange change) {
+        ClusterState before = core.membership().state();
+        // Not on the caller's thread, which may be a network thread: choosing the next owners can take seconds.
+        return CompletableFuture.supplyAsync(
+                        () -> successor(before, change), core.runtime().callbacks())
+                .thenCompose(after -> (isDeparture(change) && after != before
+                                ? core.rollCall()
+                                : CompletableFuture.completedFuture(Collections.<String, Long>emptyMap()))
+                        .thenComposeAsync(
+                                free -> survey(after, free), core.runtime().callbacks())
+                        .thenApplyAsync(
+                                survey -> new Preview(before, after, survey),
+                                core.runtime().callbacks()));
+    }
+
+    private CompletableFuture<Survey> survey(ClusterState after, Map<String, Long> freeBytes) {
+        Membership now = members();
+        // While partitions move, members also compare those that they have.
+        List<String> recovering = now.members().stream()
+                .filter(member -> now.phase() == Phase.STABLE && member.copying() > 0)
+                .map(Member::id)
+                .toList();
         List<Integer> moving =
-                shown(next).moves().stream().map(Move::partition).distinct().toList();
-        return core.sizes(moving)
-                .thenApplyAsync(sizes -> shown(next, sizes), core.runtime().callbacks());
+                shown(after).moves().stream().map(Move::partition).distinct().toList();
+        return core.sizes(moving).thenApply(sizes -> new Survey(freeBytes, recovering, sizes));
+    }
+
+    private Membership shown(Preview preview, ClusterChange change) {
+        List<String> consequences = change instanceof MemberChange departure && isDeparture(departure)
+                ? new Consequences(settings(), preview.before(), preview.after(), departure, preview.survey())
+                        .sentences()
+                : List.of();
+        return shown(preview.after(), preview.survey().sizes(), List.of(), consequences);
+    }
+
+    private static boolean isDeparture(ClusterChange change) {
+        return change instanceof MemberChange member
+                && (member.kind() == MemberChange.Kind.LEAVE || member.kind() == MemberChange.Kind.REMOVE);
+    }
+
+    /** Judges a departure for the state that is voted on: two that are harmless alone may not be so together. */
+    private CompletableFuture<ClusterState> depart(MemberChange change, Preview preview) {
+        Consequences planned =
+                new Consequences(settings(), preview.before(), preview.after(), change, preview.survey());
+        AtomicReference<Consequences> proposed = new AtomicReference<>(planned);
+        UnaryOperator<ClusterState> how = before -> {
+            ClusterState after = successor(before, change);
+            if (after != before) {
+                Consequences now = new Consequences(settings(), before, after, change, preview.survey());
+                if (!change.isForced() && !now.sentences().isEmpty()) {
+                    throw new IllegalArgumentException("refused unless forced (--force, or MemberChange.forced()): "
+                            + String.join("; ", now.sentences()));
+                }
+                proposed.set(now);
+            }
+            return after;
+        };
+        return (planned.needsOverruling()
+                        ? core.membership().overrule(how)
+                        : core.membership().change(how))
+                .thenApply(state -> {
+                    if (change.isForced()) {
+                        Consequences accepted = Objects.requireNonNull(proposed.get());
+                        core.forced(accepted.sentences(), accepted.lostPartitions());
+                    }
+                    return state;
+                });
     }
 
     @Override
@@ -93,8 +170,10 @@ final class EmbeddedAdmin implements ClusterAdmin {
         }
         if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
             joinThenLeave(replace, ended);
+        } else if (change instanceof MemberChange departure && isDeparture(departure)) {
+            awaitEnd(preview(change).thenCompose(preview -> depart(departure, preview)), change, ended);
         } else {
-            commit(state -> successor(state, change), change, ended);
+            awaitEnd(core.membership().change(state -> successor(state, change)), change, ended);
         }
         return unlessClosed(ended);
     }
@@ -118,11 +197,12 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 replace.successor(),
                 state -> state.number() == asked || !isJoined(replace.node(), state),
                 ended,
-                state -> commit(leave, replace, ended));
+                state -> awaitEnd(core.membership().change(leave), replace, ended));
     }
 
-    private void commit(UnaryOperator<ClusterState> how, ClusterChange change, CompletableFuture<Membership> ended) {
-        var unused = core.membership().change(how).whenComplete((state, failure) -> {
+    private void awaitEnd(
+            CompletableFuture<ClusterState> begun, ClusterChange change, CompletableFuture<Membership> ended) {
+        var unused = begun.whenComplete((state, failure) -> {
             if (failure == null) {
                 awaitEnd(change, state.number(), ended);
             } else {
@@ -232,8 +312,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                     case REPLACE ->
                         member.standing() != Standing.JOINED
                                 && state.currentIds().contains(change.successor());
-                    case REMOVE -> member.standing() == Standing.REMOVED;
-                    case JOIN, ABORT -> false;
+                    case JOIN, REMOVE, ABORT -> false;
                 };
         if (isRepeated) {
             return state;
@@ -243,7 +322,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 state.join(new ClusterState.Member(
                         change.node(), ClusterState.NOWHERE, change.weight(), change.zone(), Standing.JOINED));
             case LEAVE -> state.leave(change.node());
-            case REMOVE -> state.remove(change.node());
+            case REMOVE -> state.remove(change.nodes().toArray(String[]::new));
             case REPLACE -> state.replace(change.node(), change.successor());
             case ABORT -> state.abort();
         };
@@ -294,10 +373,11 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     private Membership shown(ClusterState state) {
-        return shown(state, Collections.emptyMap());
+        return shown(state, Collections.emptyMap(), List.of(), List.of());
     }
 
-    private Membership shown(ClusterState state, Map<Integer, SizeResponse> sizes) {
+    private Membership shown(
+            ClusterState state, Map<Integer, SizeResponse> sizes, List<String> waitsFor, List<String> consequences) {
         List<Member> members = state.members().stream()
                 .filter(member -> member.standing() != Standing.REMOVED)
                 .map(this::shown)
@@ -314,7 +394,9 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 state.owners() == state.latest()
                         ? List.of()
                         : new Moves(settings(), state.owners(), state.latest()).sized(sizes),
-                new Quorums(settings(), state.readers()).all());
+                new Quorums(settings(), state.readers()).all(),
+                waitsFor,
+                consequences);
     }
 
     private Member shown(ClusterState.Member member) {
@@ -328,7 +410,13 @@ final class EmbeddedAdmin implements ClusterAdmin {
                                 .orElse(0)
                         : peer.copying();
         String address = member.isExpected() ? "" : member.address().toString();
-        return new Member(member.id(), address, member.zone(), member.standing() == Standing.LEAVING, copying);
+        return new Member(
+                member.id(),
+                address,
+                member.zone(),
+                peer != null && peer.isLinked(),
+                member.standing() == Standing.LEAVING,
+                copying);
     }
 
     private NodeSettings settings() {

@@ -290,7 +290,9 @@ final class EmbeddedCluster implements LocalCluster {
         try {
             other.runtime()
                     .await(
-                            other.admin().change(isRunning ? MemberChange.leave(name) : MemberChange.remove(name)),
+                            other.admin()
+                                    .change((isRunning ? MemberChange.leave(name) : MemberChange.remove(name))
+                                            .forced()),
                             CHANGE_LIMIT.toNanos());
         } catch (InterruptedException e) {
             throw new IllegalStateException("interrupted while node " + name + " was leaving; it is still leaving", e);

@@ -95,7 +95,7 @@ final class Moves {
         return size;
     }
 
-    private static List<String> owners(Placement placement, int partition, int n) {
+    static List<String> owners(Placement placement, int partition, int n) {
         return Arrays.stream(placement.preferenceList(partition))
                 .limit(n)
                 .mapToObj(member -> placement.members().get(member).id())

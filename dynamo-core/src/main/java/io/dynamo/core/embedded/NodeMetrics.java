@@ -128,7 +128,7 @@ public final class NodeMetrics implements MeterBinder {
         counter(
                 registry,
                 "dynamo.recovery.lost",
-                "recovered partitions of which every owner had lost its data",
+                "partitions of which every owner had lost its data, or was removed by force",
                 tags,
                 figures -> figures.exchanges().lost());
         gauge(

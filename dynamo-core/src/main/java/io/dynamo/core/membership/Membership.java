@@ -151,6 +151,11 @@ public final class Membership {
         return states.proposer().changeByGossip(how);
     }
 
+    /** Like {@link #change}, but without a vote: a majority is gone for good. */
+    public CompletableFuture<ClusterState> overrule(UnaryOperator<ClusterState> how) {
+        return states.proposer().overrule(how);
+    }
+
     private void decideAlone() {
         if (!isClosed) {
             dataLoss.decideAlone();

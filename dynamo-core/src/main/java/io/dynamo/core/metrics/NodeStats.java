@@ -112,6 +112,12 @@ public final class NodeStats {
                 node);
     }
 
+    /** Logs the consequences of a forced change, and counts the partitions whose last copy it has removed. */
+    public void forced(String node, List<String> consequences, int lost) {
+        lostPartitions.add(lost);
+        consequences.forEach(consequence -> LOG.error("node {}: a change was forced although {}", node, consequence));
+    }
+
     /** Counts a request that was rejected because of a limit. */
     public void shed() {
         shed.increment();
@@ -218,7 +224,7 @@ public final class NodeStats {
      * @param givenUp exchanges in which the other owner did not answer, or refused
      * @param hashes digests sent
      * @param repaired records repaired on one replica or both
-     * @param lost partitions recovered although no owner had kept its data
+     * @param lost partitions of which no owner had kept its data, or whose last owner was removed by force
      */
     public record Exchanges(long count, long givenUp, long hashes, long repaired, long lost) {}
 }

@@ -333,6 +333,21 @@ public final class NodeCore {
         return lanes.sizes(partitions);
     }
 
+    /** Asks all members, and returns the free bytes of those that are up. */
+    public CompletableFuture<Map<String, Long>> rollCall() {
+        return lanes.rollCall();
+    }
+
+    /** Returns whether this node has data to repair, recover or hand off. */
+    public boolean isCatchingUp() {
+        return health.isCatchingUp();
+    }
+
+    /** Logs the consequences of a forced change, and counts the partitions that it has lost. */
+    public void forced(List<String> consequences, int lostPartitions) {
+        services.stats().forced(id(), consequences, lostPartitions);
+    }
+
     /** Returns whether the node can serve requests. */
     public Health health() {
         // A restart does not cure damage, and would interrupt its repair.

@@ -210,6 +210,10 @@ final class NodeLanes implements Lanes {
         return SizeSurvey.of(lanes.get(0).services(), partitions);
     }
 
+    CompletableFuture<Map<String, Long>> rollCall() {
+        return RollCall.of(lanes.get(0).services());
+    }
+
     /** Returns the report on this node's background work that heartbeats carry. */
     Handshake.Background backgroundReport() {
         Handshake.Background advertised = throttle.advertised();

@@ -34,7 +34,9 @@ final class SizeRequestHandler {
             return new Rejection(Rejection.Reason.RECOVERING, "of partition " + partition);
         }
         try {
-            return new SizeResponse(sizes(services.engine(), partition));
+            return new SizeResponse(
+                    sizes(services.engine(), partition),
+                    Math.max(0, services.engine().freeBytes()));
         } catch (StorageException e) {
             return new Rejection(Rejection.Reason.STORAGE_FAILED, String.valueOf(e));
         }

@@ -42,6 +42,9 @@ public final class ClusterState {
     /** The address of a member that has not started yet. */
     public static final Address NOWHERE = new Address("nowhere", 0);
 
+    /** More states than a cluster ever goes through by votes. */
+    private static final long NUMBERS_PER_ERA = 1_000_000_000;
+
     private final int origin;
     private final ConfiguredN configuredN;
     private final long number;
@@ -146,7 +149,7 @@ public final class ClusterState {
         return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
     }
 
-    /** Returns the number of state changes since the first one. */
+    /** Returns the number of this state, which is higher than those of all earlier ones. */
     public long number() {
         return number;
     }
@@ -258,12 +261,28 @@ public final class ClusterState {
     }
 
     /**
-     * Returns the successor without a member that is dead. Its copies are restored from the other owners.
+     * Returns the successor without members that are dead. Their copies are restored from the other owners.
      *
-     * @throws IllegalArgumentException if it cannot be removed
+     * @throws IllegalArgumentException if one cannot be removed
      */
-    public ClusterState remove(String id) {
-        return depart(id, Standing.REMOVED);
+    public ClusterState remove(String... dead) {
+        ClusterState state = this;
+        for (String id : dead) {
+            state = state.depart(id, Standing.REMOVED);
+        }
+        return state == this ? this : state.numbered(number + 1);
+    }
+
+    /**
+     * Returns this state with a number that no vote has reached. It wins over all states that the members it has removed
+     * may have chosen, should they be alive after all.
+     */
+    public ClusterState overruling() {
+        return numbered((number / NUMBERS_PER_ERA + 1) * NUMBERS_PER_ERA);
+    }
+
+    private ClusterState numbered(long newNumber) {
+        return with(newNumber, phase, members, owners, next);
     }
 
     /**

@@ -105,7 +105,12 @@ final class MemoryStorageEngine implements StorageEngine {
 
     @Override
     public boolean isFull() {
-        return bytes.get() + deleteBytes.sum() > bytesMax - bytesMax / RESERVE_SHARE;
+        return freeBytes() < 0;
+    }
+
+    @Override
+    public long freeBytes() {
+        return bytesMax - bytesMax / RESERVE_SHARE - bytes.get() - deleteBytes.sum();
     }
 
     @Override

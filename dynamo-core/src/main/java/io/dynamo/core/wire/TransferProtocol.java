@@ -14,8 +14,9 @@ public final class TransferProtocol {
      * Reports how much an owner stores of a partition.
      *
      * @param stores the stores that have records in it
+     * @param freeBytes how many more bytes fit into the owner's storage
      */
-    public record SizeResponse(List<StoreSize> stores) implements Message.Response {
+    public record SizeResponse(List<StoreSize> stores, long freeBytes) implements Message.Response {
 
         /**
          * The size of one store in the partition.

@@ -332,7 +332,7 @@ class MessageCodecTest {
                 new RangeRequest("carts", 255, KEY),
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new SizeRequest(255),
-                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000))));
+                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000)), 5_000_000));
     }
 
     private static List<Message> ofTrees() {

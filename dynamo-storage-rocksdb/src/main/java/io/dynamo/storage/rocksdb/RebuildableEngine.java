@@ -149,6 +149,11 @@ final class RebuildableEngine implements StorageEngine {
     }
 
     @Override
+    public long freeBytes() {
+        return current.freeBytes();
+    }
+
+    @Override
     public Map<String, Long> statistics() {
         return current.statistics();
     }

@@ -231,6 +231,11 @@ final class RocksDbStorageEngine implements StorageEngine {
     }
 
     @Override
+    public long freeBytes() {
+        return path.toFile().getUsableSpace();
+    }
+
+    @Override
     public Map<String, Long> statistics() {
         Map<String, Long> figures = new LinkedHashMap<>();
         if (nativeCallGuard.enter()) {

@@ -25,6 +25,8 @@ public final class MembershipMapper {
                             case COPYING -> io.dynamo.client.proto.Membership.Phase.PHASE_COPYING;
                             case SWITCHING -> io.dynamo.client.proto.Membership.Phase.PHASE_SWITCHING;
                         })
+                .addAllWaitsFor(membership.waitsFor())
+                .addAllConsequences(membership.consequences())
                 .setRing(ring);
         membership
                 .members()
@@ -32,6 +34,7 @@ public final class MembershipMapper {
                         .setId(member.id())
                         .setAddress(member.address())
                         .setZone(member.zone())
+                        .setUp(member.isUp())
                         .setLeaving(member.isLeaving())
                         .setCopying(member.copying())));
         membership
@@ -61,6 +64,7 @@ public final class MembershipMapper {
                                 member.getId(),
                                 member.getAddress(),
                                 member.getZone(),
+                                member.getUp(),
                                 member.getLeaving(),
                                 member.getCopying()))
                         .toList(),
@@ -73,7 +77,9 @@ public final class MembershipMapper {
                                 move.getKeys(),
                                 move.getBytes()))
                         .toList(),
-                message.getQuorumsList().stream().map(MembershipMapper::quorum).toList());
+                message.getQuorumsList().stream().map(MembershipMapper::quorum).toList(),
+                message.getWaitsForList(),
+                message.getConsequencesList());
     }
 
     private static io.dynamo.client.proto.StoreQuorum message(StoreQuorum quorum) {
@@ -105,7 +111,8 @@ public final class MembershipMapper {
                             case REPLACE -> ChangeRequest.Kind.KIND_REPLACE;
                             case ABORT -> ChangeRequest.Kind.KIND_ABORT;
                         })
-                .setNode(ofMember.node())
+                .addAllNodes(ofMember.nodes())
+                .setForce(ofMember.isForced())
                 .setSuccessor(ofMember.successor())
                 .setWeight(ofMember.weight())
                 .setZone(ofMember.zone())
@@ -115,17 +122,22 @@ public final class MembershipMapper {
     /** Returns the change that a client asks for; refuses kinds that this version does not know. */
     public static ClusterChange change(ChangeRequest request) {
         return switch (request.getKind()) {
-            case KIND_JOIN ->
-                MemberChange.join(request.getNode(), request.hasWeight() ? request.getWeight() : 1, request.getZone());
-            case KIND_LEAVE -> MemberChange.leave(request.getNode());
-            case KIND_REMOVE -> MemberChange.remove(request.getNode());
-            case KIND_REPLACE -> MemberChange.replace(request.getNode(), request.getSuccessor());
-            case KIND_ABORT -> MemberChange.abort();
+            case KIND_JOIN -> change(MemberChange.Kind.JOIN, request);
+            case KIND_LEAVE -> change(MemberChange.Kind.LEAVE, request);
+            case KIND_REMOVE -> change(MemberChange.Kind.REMOVE, request);
+            case KIND_REPLACE -> change(MemberChange.Kind.REPLACE, request);
+            case KIND_ABORT -> change(MemberChange.Kind.ABORT, request);
             case KIND_QUORUM -> quorum(request.getQuorum());
             default ->
                 throw new IllegalArgumentException(
                         "kind is not set; allowed: KIND_JOIN, KIND_LEAVE, KIND_REMOVE, KIND_REPLACE, KIND_ABORT,"
                                 + " KIND_QUORUM");
         };
+    }
+
+    private static MemberChange change(MemberChange.Kind kind, ChangeRequest request) {
+        int weight = request.hasWeight() ? request.getWeight() : 1;
+        return new MemberChange(
+                kind, request.getNodesList(), request.getSuccessor(), weight, request.getZone(), request.getForce());
     }
 }

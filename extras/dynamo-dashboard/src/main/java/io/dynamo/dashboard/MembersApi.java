@@ -179,7 +179,7 @@ final class MembersApi implements AutoCloseable {
         if (change.kind() == MemberChange.Kind.REMOVE) {
             backend.kill(id);
         }
-        CompletableFuture<Membership> answer = admin(id).change(change).toCompletableFuture();
+        CompletableFuture<Membership> answer = admin(id).change(change.forced()).toCompletableFuture();
         watch.await(() -> answer.isDone() || isDeparting(id), AGREEMENT_LIMIT);
         if (!isDeparting(id)) {
             throw new IllegalStateException(

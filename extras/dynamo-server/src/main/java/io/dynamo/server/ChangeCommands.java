@@ -11,6 +11,8 @@ import picocli.CommandLine.Parameters;
 /** Parses the commands that change a cluster. {@code dynamo} makes the change; {@code dynamo plan} only shows it. */
 abstract class ChangeCommands {
 
+    private static final String FORCE = "Goes ahead in spite of the consequences that plan shows.";
+
     abstract void run(ClusterChange change) throws ExecutionException, InterruptedException;
 
     @Command(description = "Lets a new node join. Start it meanwhile, with the settings that this prints.")
@@ -25,9 +27,12 @@ abstract class ChangeCommands {
     }
 
     @Command(description = "Lets a member hand its partitions over. Stop it afterwards.")
-    void leave(@Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+    void leave(
+            @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
+            @Option(names = "--force", description = FORCE) boolean isForced)
             throws ExecutionException, InterruptedException {
-        run(MemberChange.leave(id));
+        MemberChange leave = MemberChange.leave(id);
+        run(isForced ? leave.forced() : leave);
     }
 
     @Command(description = "Gives the partitions of a member to a new node. Start that node meanwhile.")
@@ -38,10 +43,17 @@ abstract class ChangeCommands {
         run(MemberChange.replace(id, successor));
     }
 
-    @Command(description = "Removes a dead member. Stop its process first.")
-    void remove(@Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+    @Command(description = "Removes dead members. Stop their processes first.")
+    void remove(
+            @Parameters(
+                            paramLabel = "ID",
+                            arity = "1..*",
+                            description = "Their ids. Without a majority: all that are down.")
+                    String[] ids,
+            @Option(names = "--force", description = FORCE) boolean isForced)
             throws ExecutionException, InterruptedException {
-        run(MemberChange.remove(id));
+        MemberChange remove = MemberChange.remove(ids);
+        run(isForced ? remove.forced() : remove);
     }
 
     @Command(description = "Takes the current change back.")

@@ -70,7 +70,7 @@ final class DynamoCommand extends ChangeCommands {
         });
     }
 
-    @Command(description = "Shows the members, and what moves now.")
+    @Command(description = "Shows the members, which of them are down, and what moves now.")
     void members() {
         try (DynamoClient client = connect()) {
             MembershipText.print(client.admin().members(), out());
@@ -139,7 +139,8 @@ final class DynamoCommand extends ChangeCommands {
                 if (now.phase() != Phase.STABLE) {
                     int copies =
                             now.members().stream().mapToInt(Member::copying).sum();
-                    err().println(now.phase() + ": " + copies + " copies to go");
+                    err().println(now.phase() + ": " + copies + " copies to go"
+                            + (now.waitsFor().isEmpty() ? "" : ";") + MembershipText.waitsFor(now));
                 }
             }
         }

@@ -22,13 +22,27 @@ final class MembershipText {
         for (Member member : membership.members()) {
             out.println(member.id() + "  " + (member.address().isEmpty() ? "not started yet" : member.address())
                     + (member.zone().isEmpty() ? "" : "  " + member.zone())
+                    + (member.isUp() || member.address().isEmpty() ? "" : "  down")
                     + (member.isLeaving() ? "  leaving" : "")
                     + (member.copying() == 0 ? "" : "  has " + member.copying() + " partitions to copy"));
         }
         if (membership.phase() != Phase.STABLE) {
-            out.println(membership.phase() + ":");
+            out.println(membership.phase() + ":" + waitsFor(membership));
             byRoute(membership.moves()).forEach((route, moves) -> out.println("  " + route + ": " + size(moves)));
         }
+        if (!membership.consequences().isEmpty()) {
+            out.println("Needs --force:");
+            membership.consequences().forEach(consequence -> out.println("  " + consequence));
+        }
+    }
+
+    /** Names the members that hold up a change; empty if none does. */
+    static String waitsFor(Membership membership) {
+        List<String> names = membership.members().stream()
+                .filter(member -> membership.waitsFor().contains(member.id()))
+                .map(member -> member.id() + (member.isUp() ? "" : " (down)"))
+                .toList();
+        return names.isEmpty() ? "" : " waits for " + String.join(", ", names);
     }
 
     /** Groups moves by the node that loses a copy and the node that gets it. */

@@ -170,7 +170,7 @@ class ChangingMembersIT {
         try (DynamoClient client = DynamoClient.connect(cluster.address("a"))) {
             for (String id : ids) {
                 client.admin()
-                        .change(MemberChange.leave(id))
+                        .change(MemberChange.leave(id).forced())
                         .toCompletableFuture()
                         .join();
                 cluster.process(id).awaitOutput(REMOVED + id);

@@ -115,7 +115,13 @@ class CommandLineIT {
                 assertThat(succeeded(replaced.join())).contains("d  127").doesNotContain("c  127");
 
                 three.nodes().kill("b");
-                assertThat(succeeded(three.run("remove b")).lines().map(line -> line.charAt(0)))
+                assertThat(succeeded(three.run("plan remove b"))).contains("Needs --force:", "only 2 of N = 3 copies");
+                assertThat(succeeded(three.run("members")).lines().filter(line -> line.endsWith("  down")))
+                        .singleElement()
+                        .asString()
+                        .startsWith("b  ");
+                assertFailed(three.run("remove b"), 1, "refused unless forced");
+                assertThat(succeeded(three.run("remove b --force")).lines().map(line -> line.charAt(0)))
                         .containsExactly('a', 'd');
 
                 patiently("ready").until(() -> d.health().ready());

@@ -86,8 +86,10 @@ class ClusterAdminTest {
     void stuckChange_failsWhenItsNodeIsClosed() {
         try (LocalCluster cluster = DynamoNode.local(2)) {
             cluster.kill("b");
-            CompletableFuture<Membership> change =
-                    cluster.node("a").admin().change(MemberChange.leave("b")).toCompletableFuture();
+            CompletableFuture<Membership> change = cluster.node("a")
+                    .admin()
+                    .change(MemberChange.leave("b").forced())
+                    .toCompletableFuture();
 
             cluster.node("a").close();
 
@@ -170,7 +172,7 @@ class ClusterAdminTest {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             Membership left = cluster.node("c")
                     .admin()
-                    .change(MemberChange.leave("c"))
+                    .change(MemberChange.leave("c").forced())
                     .toCompletableFuture()
                     .join();
 

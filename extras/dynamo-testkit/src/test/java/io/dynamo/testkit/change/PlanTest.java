@@ -122,6 +122,24 @@ class PlanTest {
     }
 
     @Test
+    void leave_thatWouldFillTheOthers_saysSo() {
+        try (LocalCluster cluster =
+                DynamoNode.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
+            Supplier<List<String>> consequences = () -> cluster.node("a")
+                    .admin()
+                    .plan(MemberChange.leave("b"))
+                    .toCompletableFuture()
+                    .join()
+                    .consequences();
+            write(cluster, "few", 1, 70, 10_000);
+            assertThat(consequences.get()).isEmpty();
+
+            write(cluster, "more", 1, 30, 10_000);
+            assertThat(consequences.get()).singleElement().asString().startsWith("node a would be full");
+        }
+    }
+
+    @Test
     void partitionsWithoutALiveOwner_getTheMeanSize() {
         try (LocalCluster cluster = DynamoNode.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
             write(cluster, "notes", 1, 800, 10);
