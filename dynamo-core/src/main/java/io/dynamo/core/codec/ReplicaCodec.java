@@ -84,10 +84,11 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.PUT_REPLICA_RESPONSE,
                     PutReplicaResponse.class,
-                    (out, put) -> out.setPutReplicaResponse(
-                            Wire.PutReplicaResponse.newBuilder().setMayDrop(put.mayDrop())),
+                    (out, put) -> out.setPutReplicaResponse(Wire.PutReplicaResponse.newBuilder()
+                            .setMayDrop(put.mayDrop())
+                            .setIsHint(put.isHint())),
                     Wire.Envelope::getPutReplicaResponse,
-                    in -> new PutReplicaResponse(in.getMayDrop())),
+                    in -> new PutReplicaResponse(in.getMayDrop(), in.getIsHint())),
             Row.of(
                     MessageCase.COORDINATE_PUT,
                     CoordinatePutRequest.class,

@@ -40,7 +40,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     final List<ReplicaCall> calls = new ArrayList<>(3);
     final int required;
     final int requiredOwners;
-    private final long resendNanos;
+    final long resendNanos;
     final PreferenceLists lists;
     private final Peer[] replicaPlan;
     private final int targetCount;
@@ -272,7 +272,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         return targetCount;
     }
 
-    /** Returns the call to a peer, or null if it was not asked. */
+    /** Returns the first call to a peer, or null if it was not asked. */
     final @Nullable ReplicaCall callTo(Peer peer) {
         for (ReplicaCall call : calls) {
             if (call.peer == peer) {
@@ -341,7 +341,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private boolean ask(Peer peer) {
-        ReplicaCall call = new ReplicaCall(peer, isOwner(peer));
+        return ask(peer, isOwner(peer));
+    }
+
+    private boolean ask(Peer peer, boolean asOwner) {
+        ReplicaCall call = new ReplicaCall(peer, asOwner);
         calls.add(call);
         return ask(call);
     }
@@ -384,6 +388,10 @@ abstract class QuorumRequest extends CoordinatedRequest {
             if (lacks() == null && isEnough() && !askNewOwners()) {
                 isAnswered = true;
                 succeed();
+            } else if (!ownersNeededAsFallbacks().isEmpty()) {
+                isAsking = true;
+                ownersNeededAsFallbacks().forEach(peer -> ask(peer, false));
+                isAsking = false;
             } else if (hasOpen()) {
                 rearm();
                 return;
@@ -412,6 +420,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Returns whether the request may succeed now that the quorum is reached. */
     boolean isEnough() {
         return true;
+    }
+
+    /** Returns the owners to ask a second time, as fallbacks in a preference list in which they are not owners. */
+    List<Peer> ownersNeededAsFallbacks() {
+        return List.of();
     }
 
     /** Returns the delay after which replicas that have answered are asked again; 0 for never. */

@@ -7,6 +7,7 @@ import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
@@ -19,8 +20,10 @@ import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Coordinates a put or delete (Dynamo §4.5): mints the version, stores it here, sends it to the other replicas, and
  * succeeds after W acknowledgements. Fallbacks store hints for owners that are suspected, slow or failing, and count in
  * their place (§4.6).
+ *
+ * <p>While the partition moves, a node may be only a current or only a next owner. Its record does not count for the
+ * other owners, as the end of the change or an abort deletes it. It counts for them as any fallback does: with a hint.
  *
  * <p>Once the version is minted, every failure has the outcome UNKNOWN: a replica may have stored it.
  */
@@ -182,24 +188,38 @@ final class WriteRequest extends QuorumRequest {
         localFailure = failure == null ? null : String.valueOf(failure.getMessage());
         ReplicaCall call = selfCall;
         if (call != null) {
-            completeSelf(call);
+            complete(call, localFailure);
         }
     }
 
     @Override
     void askSelf(ReplicaCall call) {
-        selfCall = call;
         call.hintFor = call.isOwner ? List.of() : home.owners().ids(key);
+        if (call != callTo(call.peer)) {
+            storeHint(call);
+            return;
+        }
+        selfCall = call;
         if (isLocalDone) {
-            completeSelf(call);
+            complete(call, localFailure);
         }
     }
 
-    private void completeSelf(ReplicaCall call) {
-        if (localFailure == null) {
+    private void storeHint(ReplicaCall call) {
+        try {
+            home.handoffs()
+                    .store(key, set, call.hintFor, home.runtime().wallMillis())
+                    .await(failure -> complete(call, failure == null ? null : String.valueOf(failure.getMessage())));
+        } catch (HintsFullException | StorageException e) {
+            refused(call, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void complete(ReplicaCall call, @Nullable String failure) {
+        if (failure == null) {
             accepted(call, stored(call));
         } else {
-            refused(call, localFailure);
+            refused(call, failure);
         }
     }
 
@@ -218,7 +238,8 @@ final class WriteRequest extends QuorumRequest {
 
     /**
      * Returns the owners for which a fallback is to store a hint: those that have not acknowledged the write and are
-     * overdue, unreachable or down. Each fallback stores the hint for all of them, as another fallback may fail.
+     * overdue, unreachable or down. Each fallback stores the hint for all of them, as another fallback may fail. While the
+     * partition moves, the others are targets too: the hint may be needed for a quorum of which no owner is missing yet.
      */
     private List<String> missing() {
         List<String> open = new ArrayList<>(3);
@@ -233,7 +254,22 @@ final class WriteRequest extends QuorumRequest {
         }
         List<String> missing = open.stream().filter(hintTargets::contains).toList();
         // Empty if an owner that was down when the request began is up by now.
-        return missing.isEmpty() ? open : missing;
+        return missing.isEmpty() || home.owners().isMoving(key) ? open : missing;
+    }
+
+    /** Owners are asked for hints when a quorum lacks answers, and the missing owners are down or overdue. */
+    @Override
+    List<Peer> ownersNeededAsFallbacks() {
+        boolean isTime = lists.all().size() > 1 && (!isOwnerExpected() || elapsedNanos() >= resendNanos);
+        Shortfall missing = isTime && home.owners().isMoving(key) ? lacks() : null;
+        if (missing == null || missing.ofOwners()) {
+            return List.of();
+        }
+        // Only the list that reads ask has fallbacks: a joining or leaving node may be gone before its hints are.
+        return Arrays.stream(home.routing().preferenceList(partition))
+                .filter(peer -> hasAcknowledged(peer) && !missing.list().isOwner(peer))
+                .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isOwner))
+                .toList();
     }
 
     private boolean hasAcknowledged(Peer peer) {
@@ -250,11 +286,11 @@ final class WriteRequest extends QuorumRequest {
         int count = 0;
         boolean[] isCovered = new boolean[list.owners()];
         for (ReplicaCall call : calls) {
-            count += call != selfCall && coversAnother(call, list.peers(), isCovered) ? 1 : 0;
+            count += call != selfCall && coversAnother(call, list, isCovered) ? 1 : 0;
         }
         // This node stores its hint for all owners. Counted first, it would take the only owner of another fallback.
         ReplicaCall own = selfCall;
-        return own != null && coversAnother(own, list.peers(), isCovered) ? count + 1 : count;
+        return own != null && coversAnother(own, list, isCovered) ? count + 1 : count;
     }
 
     /**
@@ -291,7 +327,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * A small cluster has no fallback for joining nodes: its members own the key themselves. So a write that has the
+     * A cluster with fewer than W members cannot give the quorum of the next owners without the joining nodes. So a write that has the
      * quorum of its first list waits within its timeout until these nodes have opened.
      */
     @Override
@@ -305,9 +341,13 @@ final class WriteRequest extends QuorumRequest {
         return !call.isOk();
     }
 
-    private boolean coversAnother(ReplicaCall call, Peer[] list, boolean[] isCovered) {
-        for (int rank = 0; call.status == Status.HINTED && !call.isLost() && rank < isCovered.length; rank++) {
-            if (!isCovered[rank] && call.hintFor.contains(list[rank].id()) && !hasAcknowledged(list[rank])) {
+    private boolean coversAnother(ReplicaCall call, PreferenceList list, boolean[] isCovered) {
+        if (call.status != Status.HINTED || call.isLost() || list.isOwner(call.peer) && hasAcknowledged(call.peer)) {
+            return false;
+        }
+        for (int rank = 0; rank < isCovered.length; rank++) {
+            Peer owner = list.peers()[rank];
+            if (!isCovered[rank] && call.hintFor.contains(owner.id()) && !hasAcknowledged(owner)) {
                 isCovered[rank] = true;
                 return true;
             }
@@ -318,7 +358,10 @@ final class WriteRequest extends QuorumRequest {
     @Override
     @Nullable
     Status take(ReplicaCall call, Message.Response response) {
-        return response instanceof PutReplicaResponse ? stored(call) : null;
+        // A repeated acknowledgement of an owner's record says nothing about its hint.
+        return response instanceof PutReplicaResponse put && put.isHint() != call.hintFor.isEmpty()
+                ? stored(call)
+                : null;
     }
 
     private static Status stored(ReplicaCall call) {

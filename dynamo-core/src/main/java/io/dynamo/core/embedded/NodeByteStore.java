@@ -151,11 +151,13 @@ final class NodeByteStore implements ByteStore {
         List<String> acknowledged = new ArrayList<>(3);
         List<String> hinted = new ArrayList<>(0);
         for (ReplicaAnswer answer : done.answers()) {
-            if (answer.status() == ReplicaAnswer.Status.HINTED) {
+            boolean isHinted = answer.status() == ReplicaAnswer.Status.HINTED;
+            if (isHinted) {
                 hinted.add(answer.node());
             }
-            if (answer.status() == ReplicaAnswer.Status.ACKNOWLEDGED
-                    || answer.status() == ReplicaAnswer.Status.HINTED) {
+            // An owner answers twice if it also stores a hint.
+            if ((isHinted || answer.status() == ReplicaAnswer.Status.ACKNOWLEDGED)
+                    && !acknowledged.contains(answer.node())) {
                 acknowledged.add(answer.node());
             }
         }

@@ -384,20 +384,19 @@ public final class Handoff {
             return;
         }
         if (owners.owns(record.key())) {
-            pending.takeOver(record.key());
-            // The hint was for another owner, which has not received the write yet.
-            pending.missed(record.key(), record.targets());
-            return;
+            pending.takeOver(record.key(), services.self().id());
         }
         List<Peer> targets = new ArrayList<>(record.targets().size());
         for (String id : record.targets()) {
             Peer owner = owners.owner(record.key(), id);
-            if (owner == null || owner.isRemoved() || isNewPlacement && isMoving(record.key())) {
+            if (owner == null || owner.isRemoved() || isNewPlacement && owners.isMoving(record.key())) {
                 // The owners have changed, or soon will: all of them get the hint in the next round.
                 pending.keepFor(record.key(), remaining(record.key()));
                 return;
             }
-            targets.add(owner);
+            if (!owner.isSelf()) {
+                targets.add(owner);
+            }
         }
         List<Peer> others = isTooOld(record.sinceMillis()) ? othersThan(targets, record.key()) : List.of();
         if (!others.isEmpty() && !targets.stream().allMatch(this::isReachable)) {
@@ -409,10 +408,6 @@ public final class Handoff {
         targets.forEach(target -> plan(record, target));
     }
 
-    private boolean isMoving(StoredKey key) {
-        return routing().movingList(key.partition()) != null;
-    }
-
     private List<String> remaining(StoredKey key) {
         return services.owners().of(key).stream()
                 .filter(owner -> !owner.isRemoved())
@@ -420,10 +415,10 @@ public final class Handoff {
                 .toList();
     }
 
-    /** Returns the reachable owners of a key that are not in a list. */
+    /** Returns the other reachable owners of a key that are not in a list. */
     private List<Peer> othersThan(List<Peer> some, StoredKey key) {
         return services.owners().of(key).stream()
-                .filter(peer -> !some.contains(peer) && isReachable(peer))
+                .filter(peer -> !some.contains(peer) && !peer.isSelf() && isReachable(peer))
                 .toList();
     }
 

@@ -173,13 +173,6 @@ final class HintCounters {
         }
     }
 
-    /** Returns the hint of a key that is staged and not yet durable; null if there is none. */
-    @Nullable
-    StoredRecord staged(StoredKey key) {
-        Change latest = staged.get(key);
-        return latest == null ? null : latest.after();
-    }
-
     /** Reads the hint of a key from the storage engine; returns null if it cannot be read. */
     @FunctionalInterface
     interface Reader {

@@ -52,13 +52,6 @@ final class HintStore {
         });
     }
 
-    /** Returns the current hint of a key, staged or on disk; null if it cannot be read. */
-    @Nullable
-    StoredRecord current(StoredKey key) {
-        StoredRecord staged = counts.staged(key);
-        return staged == null ? onDisk(key) : staged;
-    }
-
     /** Returns the hint on disk, ignoring staged changes; null if it cannot be read. */
     @Nullable
     StoredRecord onDisk(StoredKey key) {

@@ -12,7 +12,6 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,7 +199,7 @@ public final class PendingHandoffs implements CommitParticipant {
      */
     public boolean handedOver(StoredKey key, String target, VersionSet sent) {
         try {
-            StoredRecord record = replica.look(key);
+            StoredRecord record = replica.hint(key);
             if (!record.hint().targets().contains(target) || !record.set().equals(sent)) {
                 return false;
             }
@@ -218,7 +217,7 @@ public final class PendingHandoffs implements CommitParticipant {
      * @param owners the node ids of the new targets
      */
     public void keepFor(StoredKey key, List<String> owners) {
-        StoredRecord record = replica.look(key);
+        StoredRecord record = replica.hint(key);
         if (!record.hint().isNone()) {
             keepFor(key, record, new Hint(owners, record.hint().sinceMillis()));
         }
@@ -227,30 +226,31 @@ public final class PendingHandoffs implements CommitParticipant {
     /** Changes a hint without sync: if a crash undoes that, the hint is only delivered again. */
     private void keepFor(StoredKey key, StoredRecord record, Hint rest) {
         StoredRecord after = rest.isNone() ? StoredRecord.NONE : record.withHint(rest);
-        replica.stage(key, record, after, Durability.BUFFERED);
+        replica.stageHint(key, record, after, Durability.BUFFERED);
     }
 
     /**
-     * Turns a record of this node into a hint, as it is not an owner of the key. The caller deletes the record in the
-     * same batch.
+     * Stores versions as a hint, whether or not this node has a record of the key.
      *
+     * @param owners the node ids of the targets
+     * @return the batch that syncs the hint
      * @throws io.dynamo.core.replica.HintsFullException if there is no room for it
+     * @throws StorageException if the storage cannot be read
      */
-    public void handOver(StoredKey key, StoredRecord record, List<String> owners, long nowMillis) {
-        StoredRecord hint = replica.look(key);
-        replica.stage(
-                key, hint, hint.merge(record.set()).withHint(hint.hint().with(owners, nowMillis)), Durability.SYNC);
+    public CommitBatch store(StoredKey key, VersionSet set, List<String> owners, long nowMillis) {
+        StoredRecord hint = replica.hint(key);
+        return replica.stageHint(
+                key, hint, hint.merge(set).withHint(hint.hint().with(owners, nowMillis)), Durability.SYNC);
     }
 
-    /** Turns a hint into a record of this node, which has become an owner of the key. Both changes are in one batch. */
-    public void takeOver(StoredKey key) {
-        StoredRecord hint = hints.current(key);
-        if (hint == null || hint.hint().isNone()) {
-            return;
-        }
+    /** Delivers a hint to this node itself, an owner of the key. The hint stays for its other targets. */
+    void takeOver(StoredKey key, String self) {
+        StoredRecord hint = replica.hint(key);
         StoredRecord own = replica.look(key);
-        CommitBatch batch = replica.stage(key, own, own.merge(hint.set()), Durability.SYNC);
-        hints.counts().change(key, hint, StoredRecord.NONE, batch);
-        batch.writes().delete(KeySpace.HINTS, key.bytes());
+        StoredRecord merged = own.merge(hint.set());
+        if (merged != own || hint.hint().targets().contains(self)) {
+            replica.stage(key, own, merged, Durability.SYNC);
+            keepFor(key, hint, hint.hint().without(self));
+        }
     }
 }

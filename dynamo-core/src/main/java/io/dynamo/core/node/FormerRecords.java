@@ -106,9 +106,9 @@ final class FormerRecords implements Runnable {
     private void handOver(StoredKey key, byte[] record) {
         hintedBytes += record.length;
         data.handoffs()
-                .handOver(
+                .store(
                         key,
-                        RecordCodec.decode(key, record),
+                        RecordCodec.decode(key, record).set(),
                         services.owners().ids(key),
                         services.runtime().wallMillis());
     }

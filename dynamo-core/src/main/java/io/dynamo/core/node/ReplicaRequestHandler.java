@@ -50,6 +50,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,19 +159,29 @@ final class ReplicaRequestHandler {
         }
         boolean couldDrop = services.recovery().mayDrop(key.partition());
         Runnable served = served(caller, key);
+        Consumer<@Nullable StorageException> done = failure -> {
+            if (caller.request() == 0) {
+                return;
+            }
+            if (failure == null) {
+                served.run();
+                boolean mayDrop = couldDrop || services.recovery().mayDrop(key.partition());
+                caller.reply(new PutReplicaResponse(mayDrop, role.isFallback()));
+            } else {
+                caller.reject(failure);
+            }
+        };
         try {
-            boolean isNews = replica.merge(key, request.set(), request.forgotten(), policy, role, failure -> {
-                if (caller.request() == 0) {
-                    return;
-                }
-                if (failure == null) {
-                    served.run();
-                    boolean mayDrop = couldDrop || services.recovery().mayDrop(key.partition());
-                    caller.reply(new PutReplicaResponse(mayDrop));
-                } else {
-                    caller.reject(failure);
-                }
-            });
+            if (role.isFallback() && owners.owns(key)) {
+                handoffs.store(
+                                key,
+                                request.set(),
+                                role.targets(),
+                                services.runtime().wallMillis())
+                        .await(done);
+                return;
+            }
+            boolean isNews = replica.merge(key, request.set(), request.forgotten(), policy, role, done);
             if (isNews && owners.owns(key)) {
                 List<String> others = new ArrayList<>(owners.ids(key));
                 others.remove(services.self().id());
@@ -177,6 +189,8 @@ final class ReplicaRequestHandler {
             }
         } catch (HintsFullException e) {
             caller.reject(Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
+        } catch (StorageException e) {
+            done.accept(e);
         }
     }
 
@@ -200,13 +214,14 @@ final class ReplicaRequestHandler {
     }
 
     /**
-     * Returns why this node must not store a write, or an empty text. Only fallbacks store hints, and only for owners.
+     * Returns why this node must not store a write, or an empty text. Hints are only for owners. An owner stores one only while the partition moves.
      */
     private String misplaced(StoredKey key, List<String> hintFor) {
-        if (owners.owns(key) != hintFor.isEmpty()) {
-            return hintFor.isEmpty()
-                    ? "this node is not an owner of " + key
-                    : "this node is an owner of " + key + ", and stores no hint of it for " + hintFor;
+        if (hintFor.isEmpty()) {
+            return owners.owns(key) ? "" : "this node is not an owner of " + key;
+        }
+        if (owners.owns(key) && !owners.isMoving(key)) {
+            return "this node is an owner of " + key + ", and stores no hint of it for " + hintFor;
         }
         for (String target : hintFor) {
             if (owners.owner(key, target) == null) {

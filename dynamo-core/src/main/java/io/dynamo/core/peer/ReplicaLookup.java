@@ -52,6 +52,11 @@ public final class ReplicaLookup implements OwnedKeys {
         return rank < table.replicasMin() || rank < table.quorum(store).n();
     }
 
+    /** Returns whether the partition of a key has next owners. */
+    public boolean isMoving(StoredKey key) {
+        return routing.get().movingList(key.partition()) != null;
+    }
+
     /** Returns whether this node is on the preference list of a key. A joining or leaving node is on none. */
     public boolean isListed(StoredKey key) {
         return routing.get().ownRank(key.partition()) < Integer.MAX_VALUE;

@@ -64,8 +64,16 @@ final class RecordReader {
         cache.clear();
     }
 
+    /** Reads the hint of a key. The cache of an owner holds its record instead. */
+    StoredRecord hint(StoredKey key) {
+        return owned.owns(key) ? read(key, false) : look(key);
+    }
+
     private StoredRecord read(StoredKey key) {
-        boolean isOwn = owned.owns(key);
+        return read(key, owned.owns(key));
+    }
+
+    private StoredRecord read(StoredKey key, boolean isOwn) {
         byte[] bytes = engine.get(isOwn ? KeySpace.RECORDS : KeySpace.HINTS, key.bytes());
         if (bytes == null) {
             return StoredRecord.NONE;

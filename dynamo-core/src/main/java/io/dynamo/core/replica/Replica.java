@@ -385,6 +385,16 @@ public final class Replica {
     }
 
     /**
+     * Returns the current hint of a key. An owner may have one beside its record.
+     *
+     * @throws StorageException if the hint is corrupt or cannot be read
+     */
+    public StoredRecord hint(StoredKey key) {
+        StoredRecord uncommitted = staged.get(key, false);
+        return uncommitted != null ? uncommitted : stored.hint(key);
+    }
+
+    /**
      * Returns the record on disk, ignoring staged changes.
      *
      * @throws StorageException if the record is corrupt or cannot be read
@@ -408,8 +418,9 @@ public final class Replica {
             RecordPolicy store,
             Consumer<@Nullable StorageException> done) {
         // The write buffer is for owners: a hint is written before it is acknowledged.
-        boolean isAhead = owned.owns(key) && staged.takesAhead(store);
-        CommitBatch batch = stage(key, before, after, store.durability(), isAhead);
+        boolean isOwned = owned.owns(key);
+        boolean isAhead = isOwned && staged.takesAhead(store);
+        CommitBatch batch = stage(key, isOwned, before, after, store.durability(), isAhead);
         if (isAhead) {
             done.accept(null);
         } else {
@@ -426,13 +437,22 @@ public final class Replica {
      * @param durability what the commit has to guarantee
      */
     public CommitBatch stage(StoredKey key, StoredRecord before, StoredRecord after, Durability durability) {
-        return stage(key, before, after, durability, false);
+        return stage(key, owned.owns(key), before, after, durability, false);
+    }
+
+    /** Stages a change of a {@link #hint}. */
+    public CommitBatch stageHint(StoredKey key, StoredRecord before, StoredRecord after, Durability durability) {
+        return stage(key, false, before, after, durability, false);
     }
 
     private CommitBatch stage(
-            StoredKey key, StoredRecord before, StoredRecord after, Durability durability, boolean isAhead) {
+            StoredKey key,
+            boolean isOwned,
+            StoredRecord before,
+            StoredRecord after,
+            Durability durability,
+            boolean isAhead) {
         CommitBatch batch = batch();
-        boolean isOwned = owned.owns(key);
         for (CommitParticipant participant : participants) {
             participant.staged(key, before, after, isOwned, batch);
         }
@@ -440,7 +460,7 @@ public final class Replica {
         writeIds.replaced(batch, before.set(), after.set());
         batch.keys.add(key);
         batch.raiseTo(durability);
-        staged.put(key, after, batch, isAhead);
+        staged.put(key, isOwned, after, batch, isAhead);
         return batch;
     }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class UncommittedRecords {
 
-    private final Map<StoredKey, Uncommitted> staged = new LinkedHashMap<>();
+    private final Map<StoredKey, Uncommitted> records = new LinkedHashMap<>();
+    private final Map<StoredKey, Uncommitted> hints = new LinkedHashMap<>();
     private final WriteBuffer buffer;
     private final OwnedKeys owned;
 
@@ -23,20 +24,29 @@ final class UncommittedRecords {
      * A staged record.
      *
      * @param isAhead whether the write was acknowledged before its commit
-     * @param isOwned whether it was staged as a record of this node, not as a hint
      */
-    private record Uncommitted(StoredRecord record, CommitBatch batch, boolean isAhead, boolean isOwned) {}
+    private record Uncommitted(StoredRecord record, CommitBatch batch, boolean isAhead) {}
 
     UncommittedRecords(WriteBuffer buffer, OwnedKeys owned) {
         this.buffer = buffer;
         this.owned = owned;
     }
 
-    /** Returns the staged record of a key; null if there is none, or if it was staged before this node's role changed. */
+    /** Returns the staged record of a key, or its hint if this node is not an owner; null if there is none. */
     @Nullable
     StoredRecord get(StoredKey key) {
-        Uncommitted uncommitted = staged.get(key);
-        return uncommitted == null || uncommitted.isOwned() != owned.owns(key) ? null : uncommitted.record();
+        return get(key, owned.owns(key));
+    }
+
+    /** Returns the staged record of a key, or its staged hint; null if there is none. */
+    @Nullable
+    StoredRecord get(StoredKey key, boolean isOwned) {
+        Uncommitted uncommitted = staged(isOwned).get(key);
+        return uncommitted == null ? null : uncommitted.record();
+    }
+
+    private Map<StoredKey, Uncommitted> staged(boolean isOwned) {
+        return isOwned ? records : hints;
     }
 
     /**
@@ -47,14 +57,14 @@ final class UncommittedRecords {
         return store.aheadMax() > 0 && buffer.take(store.aheadMax());
     }
 
-    void put(StoredKey key, StoredRecord record, CommitBatch batch, boolean isAhead) {
+    void put(StoredKey key, boolean isOwned, StoredRecord record, CommitBatch batch, boolean isAhead) {
         batch.ahead += isAhead ? 1 : 0;
-        staged.put(key, new Uncommitted(record, batch, isAhead, owned.owns(key)));
+        staged(isOwned).put(key, new Uncommitted(record, batch, isAhead));
     }
 
     /** Runs a callback when the record of a key is as durable as its store promises. */
     void whenDurable(StoredKey key, Consumer<@Nullable StorageException> done) {
-        Uncommitted uncommitted = staged.get(key);
+        Uncommitted uncommitted = staged(owned.owns(key)).get(key);
         if (uncommitted == null || uncommitted.isAhead()) {
             done.accept(null);
         } else {
@@ -70,16 +80,25 @@ final class UncommittedRecords {
     void finished(
             CommitBatch batch, @Nullable StorageException failure, BiConsumer<StoredKey, StoredRecord> committed) {
         for (StoredKey key : batch.keys) {
-            Uncommitted latest = staged.get(key);
-            if (latest != null && latest.batch() == batch) {
-                staged.remove(key);
-                if (failure == null && latest.isOwned() == owned.owns(key)) {
-                    committed.accept(key, latest.record());
-                }
+            boolean isOwned = owned.owns(key);
+            remove(key, !isOwned, batch);
+            StoredRecord latest = remove(key, isOwned, batch);
+            if (latest != null && failure == null) {
+                committed.accept(key, latest);
             }
         }
         if (batch.ahead > 0) {
             buffer.end(batch.ahead, failure);
         }
+    }
+
+    /** Removes a record or hint and returns it, unless another batch has staged it since. */
+    private @Nullable StoredRecord remove(StoredKey key, boolean isOwned, CommitBatch batch) {
+        Uncommitted latest = staged(isOwned).get(key);
+        if (latest == null || latest.batch() != batch) {
+            return null;
+        }
+        staged(isOwned).remove(key);
+        return latest.record();
     }
 }

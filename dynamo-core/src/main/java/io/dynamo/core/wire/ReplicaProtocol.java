@@ -51,8 +51,8 @@ public final class ReplicaProtocol {
      * @param sync whether to sync the write to disk even if the store does not
      * @param forgotten version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
      *     in repairs
-     * @param hintFor the unreachable owners for which the receiver, a fallback, stores a hint (Dynamo §4.6); empty if the
-     *     receiver is an owner
+     * @param hintFor the owners for which the receiver stores a hint (Dynamo §4.6); empty if it stores a record as an
+     *     owner
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PutReplicaRequest(
@@ -75,8 +75,9 @@ public final class ReplicaProtocol {
      *
      * @param mayDrop whether the replica recovers from an old copy of its data directory and may still delete old records;
      *     the sender of a hint must keep the hint then
+     * @param isHint whether they are stored as a hint; one request may ask an owner for a record, and then for a hint
      */
-    public record PutReplicaResponse(boolean mayDrop) implements Message.Response {}
+    public record PutReplicaResponse(boolean mayDrop, boolean isHint) implements Message.Response {}
 
     /**
      * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).

@@ -125,7 +125,7 @@ class MessageCodecTest {
                 new GetReplicaResponse(SET),
                 new GetReplicaResponse(VersionSet.EMPTY),
                 new PutReplicaRequest("carts", KEY, SET, true),
-                new PutReplicaResponse(true),
+                new PutReplicaResponse(true, true),
                 new CoordinatePutResponse(
                         CoordinatePutResponse.Failure.NONE,
                         "",

@@ -3,6 +3,8 @@ package io.dynamo.core.coordinator;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -109,5 +111,11 @@ public final class FakePeer implements Peer {
     @Override
     public String toString() {
         return id;
+    }
+
+    /** Returns the answer to the last write that it has received. */
+    PutReplicaResponse acknowledgement() {
+        return new PutReplicaResponse(
+                false, last() instanceof PutReplicaRequest put && !put.hintFor().isEmpty());
     }
 }

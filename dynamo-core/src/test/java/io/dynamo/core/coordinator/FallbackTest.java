@@ -146,14 +146,15 @@ class FallbackTest {
         VersionSet written = replica.peek(KEY);
 
         list = new Peer[] {self, b, a, e};
+        replica.forgetCached();
         runtime.advance(2 * SECOND);
-
-        assertThat(entries(KeySpace.HINTS)).isEmpty();
         assertThat(entries(KeySpace.RECORDS)).hasSize(1);
         assertThat(replica.peek(KEY)).isEqualTo(written);
-        assertThat(home.data.handoffs().countFor("a"))
-                .as("the owner that the hint was for still gets the write")
-                .isEqualTo(1);
+
+        runtime.advance(2 * SECOND);
+        assertThat(replica.hint(KEY).hint().targets())
+                .as("the other owner still gets the write")
+                .containsExactly("b");
     }
 
     @Test
@@ -166,7 +167,7 @@ class FallbackTest {
         runtime.advance(2 * SECOND);
         for (FakePeer owner : List.of(a, b)) {
             assertThat(owner.last()).isInstanceOf(PutReplicaRequest.class);
-            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false)));
+            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false, false)));
         }
         runtime.advance(10 * SECOND);
         runtime.advance(10 * SECOND);

@@ -22,7 +22,6 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
-import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.Expiry;
@@ -417,7 +416,7 @@ class QuorumRequestTest {
 
     private void acknowledge(FakePeer peer) {
         assertThat(peer.last()).isInstanceOf(PutReplicaRequest.class);
-        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new PutReplicaResponse(false)));
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, peer.acknowledgement()));
     }
 
     private void answer(FakePeer peer, VersionSet set) {

@@ -123,6 +123,67 @@ class SloppyQuorumTest {
     }
 
     @Test
+    void nextOwner_countsForTheCurrentOwners_onlyWithAHint() {
+        moveTo(self, b, d, c, e);
+        cutOff(b, c, e);
+        CompletableFuture<CoordinatedWrite> result = put(WRITE);
+        PutReplicaResponse ofRecord = d.acknowledgement();
+        acknowledge(d);
+        assertThat(hintFor(d)).containsExactly("b", "c");
+
+        lane.execute(() -> home.requests.onResponse(d, d.lastId, ofRecord));
+        assertThat(result).as("the first answer has arrived twice").isNotDone();
+        acknowledge(d);
+        assertThat(result).isCompleted();
+    }
+
+    @Test
+    void nextOwner_isNotAskedForAHint_whileCurrentOwnersMayAnswer() {
+        moveTo(self, b, d, c, e);
+        put(WRITE);
+        acknowledge(d);
+        runtime.advance(SECOND / 4 - 2);
+        assertThat(d.received).hasSize(1);
+        runtime.advance(2);
+        assertThat(hintFor(d)).containsExactly("b", "c");
+    }
+
+    @Test
+    void ownerWithAHint_countsNeitherTwice_norForPw() {
+        moveTo(self, b, d, c, e);
+        for (WritePlan plan : List.of(plan(3, 0), plan(2, 2))) {
+            CompletableFuture<CoordinatedWrite> result = put(plan, command(plan.w(), null));
+            acknowledge(d);
+            runtime.advance(SECOND / 4);
+            assertThat(hintFor(d)).isNotEmpty();
+            acknowledge(d);
+            runtime.advance(SECOND);
+            assertThat(result).isCompletedExceptionally();
+        }
+    }
+
+    /** An abort removes it with all its data. */
+    @Test
+    void joiningNode_doesNotCountForTheCurrentOwners() {
+        FakePeer joining = new FakePeer("f", false);
+        moveTo(self, b, joining, c, d, e);
+        cutOff(b, c, d);
+        CompletableFuture<CoordinatedWrite> result = put(WRITE);
+        acknowledge(joining);
+        runtime.advance(SECOND);
+        assertThat(joining.received).hasSize(1);
+        assertThat(result).isCompletedExceptionally();
+    }
+
+    private static void cutOff(FakePeer... peers) {
+        List.of(peers).forEach(peer -> peer.isLinked = false);
+    }
+
+    private void moveTo(Peer... next) {
+        routing = new FakeRoutingTable(2, 3, routing.preferenceList(0), next);
+    }
+
+    @Test
     void fallbackThatLosesItsDiskMeanwhile_doesNotCount() {
         b.isLinked = false;
         put(plan(1, 0));
@@ -312,7 +373,7 @@ class SloppyQuorumTest {
 
     private void acknowledge(FakePeer peer) {
         assertThat(peer.last()).isInstanceOf(PutReplicaRequest.class);
-        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, new PutReplicaResponse(false)));
+        lane.execute(() -> home.requests.onResponse(peer, peer.lastId, peer.acknowledgement()));
     }
 
     private void answer(FakePeer peer, VersionSet set) {

@@ -117,8 +117,8 @@ final class HintChecker {
         if (!isSynced || !cluster.ids().contains(target) || !cluster.members().isOwner(target, key, fallback)) {
             return;
         }
-        if (cluster.members().hasBegun() && cluster.members().mayOwn(fallback, key)) {
-            // It has become an owner: the hint is its own record, and a missed write of the target.
+        if (target.equals(fallback)) {
+            // It is an owner: the same batch makes the hint its own record.
             return;
         }
         if (cluster.machine(target).wipes > 0

@@ -175,12 +175,6 @@ final class Members {
         return !hasBegun || isOwner(latest(), id, key);
     }
 
-    /** Returns whether a node is a current or next owner of a key by the latest state or by its own one. */
-    boolean mayOwn(String id, StoredKey key) {
-        NodeCore core = cluster.core(id);
-        return isOwner(id, key) || core != null && isOwner(core.membership().state(), id, key);
-    }
-
     /** Returns whether a node is an owner both by the latest state and by that of the node that acts. */
     boolean isOwner(String id, StoredKey key, String actor) {
         NodeCore core = cluster.core(actor);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A write needs W of the next owners, and a small cluster has no fallback for them. So it waits until they have opened. */
+/** A write needs W of the next owners, which a cluster of one cannot give alone. So it waits until they have opened. */
 class SlowJoinTest extends GrowingCluster {
 
     @ParameterizedTest(name = "{1} join {0}")
