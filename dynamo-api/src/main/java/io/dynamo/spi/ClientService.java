@@ -29,9 +29,9 @@ public interface ClientService {
     WriteId newWriteId();
 
     /**
-     * Returns the cluster's name.
+     * Returns the name of the cluster with its id.
      *
-     * @return the name, as configured
+     * @return {@code NAME/ID}; only the name for a local cluster, which has no id
      */
     String cluster();
 

@@ -1,5 +1,7 @@
 package io.dynamo.spi;
 
+import java.util.List;
+
 /**
  * Carries frames between nodes, without acknowledgement. A frame may be lost, duplicated or reordered. It is never
  * changed, split, or delivered to another address. Requests, timeouts and retries belong to the core.
@@ -66,6 +68,14 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns the nodes behind a seed, whose host name may have several addresses. Never blocks: until the name is
+     * resolved, and if it has only one address, that is the seed itself.
+     */
+    default List<Address> resolve(Address seed) {
+        return List.of(seed);
+    }
+
+    /**
      * Starts serving clients outside the cluster, if this transport supports them. Called at most once, after
      * {@link #start}, when the node is ready. The transport must refuse client calls that arrive earlier.
      */
@@ -84,17 +94,6 @@ public interface Transport extends AutoCloseable {
          * <p>Thread: the transport's I/O threads; must not block.
          */
         void receive(Frame frame);
-
-        /**
-         * Returns why a node may not send frames. A transport that authenticates its callers asks this when a node
-         * connects, and sends that node the reason.
-         *
-         * @param node the node id that the transport has verified
-         * @return the reason; empty if the node may send frames
-         */
-        default String refusal(String node) {
-            return "";
-        }
 
         /**
          * Returns the receiver for the frames of one node. It drops frames that name another node as their sender.

@@ -209,9 +209,12 @@ final class RingCache {
     }
 
     private void take(Address from, RingResponse response) {
-        if (!settings.cluster().isEmpty() && !settings.cluster().equals(response.getCluster())) {
-            throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \""
-                    + response.getCluster() + "\"; client.cluster is \"" + settings.cluster() + "\"");
+        String theirs = response.getCluster();
+        // Once a node has answered, the client stays with that cluster, even if another one has the same name.
+        String own = ring == null ? settings.cluster() : cluster();
+        if (!own.isEmpty() && !own.equals(theirs) && !theirs.startsWith(own + "/")) {
+            throw new IllegalStateException("node " + response.getNode() + " belongs to cluster \"" + theirs + "\"; "
+                    + (ring == null ? "client.cluster is" : "this client has connected to") + " \"" + own + "\"");
         }
         clock.heard(from.toString(), response.getNowMillis(), System.currentTimeMillis());
         stores = response;
@@ -226,7 +229,7 @@ final class RingCache {
         }
     }
 
-    /** Returns the cluster's name, as its nodes reported it. */
+    /** Returns the cluster's name and id, as its nodes reported them. */
     String cluster() {
         return stores.getCluster();
     }

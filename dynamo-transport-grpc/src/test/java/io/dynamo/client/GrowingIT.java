@@ -11,7 +11,6 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.MemberChange;
-import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
@@ -182,15 +181,13 @@ class GrowingIT {
     @Test
     @Tag("nightly")
     void singleNode_growsOverThreeZones_andSurvivesTheLossOfOne() {
-        int port = FreePorts.inARow(1);
-        String seed = "127.0.0.1:" + port;
-        DynamoConfig first = DynamoConfig.of(Map.of(
-                "node.id", "a", "node.zone", "north", "transport.type", "grpc", "transport.grpc.port", "" + port));
-        try (DynamoNode a = DynamoNode.open(first)) {
+        try (Clusters one = Clusters.open(1)) {
+            DynamoNode a = one.cluster().node("a");
+            String seed = one.seed("a");
             writeAll(a, "old");
             try (DynamoNode b = join("b", seed, "node.zone", "south");
                     DynamoNode c = join("c", seed, "node.zone", "west");
-                    DynamoNode d = join("d", seed, "node.zone", "north")) {
+                    DynamoNode d = join("d", seed)) {
                 awaitMembers(d, "a", "b", "c", "d");
                 a.close();
                 d.close();
@@ -198,36 +195,6 @@ class GrowingIT {
                     writeAll(node, "through " + node.id());
                 }
             }
-        }
-    }
-
-    /** The memory engine loses everything, and the configuration of the first node names no other node. */
-    @Test
-    @Tag("nightly")
-    void firstNode_afterDiskLoss_rejoinsItsCluster() {
-        int port = FreePorts.inARow(1);
-        DynamoConfig first =
-                DynamoConfig.of(Map.of("node.id", "a", "transport.type", "grpc", "transport.grpc.port", "" + port));
-        DynamoNode a = DynamoNode.open(first);
-        try (DynamoNode b = join("b", "127.0.0.1:" + port);
-                DynamoNode c = join("c", "127.0.0.1:" + port)) {
-            awaitMembers(c, "a", "b", "c");
-            writeAll(b, "value");
-            a.close();
-
-            a = DynamoNode.open(first);
-            awaitMembers(a, "a", "b", "c");
-            assertHasAll(a, "value");
-        } finally {
-            a.close();
-        }
-    }
-
-    /** With R = 1 an owner answers from its own data. */
-    private static void assertHasAll(DynamoNode node, String value) {
-        Awaitility.await().atMost(SETTLED).until(() -> node.health().ready());
-        for (int i = 0; i < KEYS; i++) {
-            assertThat(store(node).get("key" + i, Option.r(1)).siblings()).containsExactly(value);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.change;
 
 import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -12,7 +13,6 @@ import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
-import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
@@ -27,6 +27,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,12 @@ public final class ClusterStates {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
 
+    /** Members call a missing one five times a second; a connection may take some seconds. */
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The latest time at which another cluster called this node its member. */
+    private record Call(String problem, long nanos) {}
+
     private final NodeServices services;
     private final MetaStore meta;
     private final Links all;
@@ -58,7 +65,7 @@ public final class ClusterStates {
     private BooleanSupplier isCatchingUp = () -> true;
     // A state is being installed; the next one waits.
     private boolean isBusy;
-    private boolean hasWarned;
+    private volatile Call stranger = new Call("", 0);
 
     /**
      * Starts with the stored state.
@@ -99,11 +106,7 @@ public final class ClusterStates {
      */
     public Address ownAddress() {
         String id = services.id();
-        Address configured = services.settings().cluster().members().stream()
-                .filter(member -> member.id().equals(id))
-                .findFirst()
-                .orElseThrow()
-                .address();
+        Address configured = services.settings().self().address();
         Member known = current.member(id);
         return known != null && configured.isLoopback() && !known.address().isLoopback() ? known.address() : configured;
     }
@@ -119,6 +122,22 @@ public final class ClusterStates {
                         .map(links::get)
                         .allMatch(link -> link != null
                                 && (link.isSelf() || !link.isLinked() || link.clusterState() >= state.number()));
+    }
+
+    /** Returns the name of the cluster with its id. */
+    public String cluster() {
+        return current.fullName(services.settings().cluster().name());
+    }
+
+    /** Returns whether the state has the addresses of the members. Those of a preset cluster may change until then. */
+    public boolean keepsAddresses() {
+        return current.number() > 0 || !services.settings().cluster().isPreset();
+    }
+
+    /** Describes another cluster that has just called this node its member; empty if none has. Thread: any. */
+    public String calledByStranger() {
+        Call last = stranger;
+        return services.runtime().nanoTime() - last.nanos() < CALL_NANOS ? last.problem() : "";
     }
 
     /** Returns a digest of the number and the owners of the latest state that this node knows. */
@@ -198,49 +217,41 @@ public final class ClusterStates {
     /** Adopts the state of another node, or answers if this node knows a later one. */
     private void learn(String from, ClusterStateMessage message) {
         PeerLink link = links.get(from);
-        boolean isOwnCluster =
-                message.cluster().equals(services.settings().cluster().name());
-        if (!isOwnCluster || !message.refusal().isEmpty()) {
+        NodeSettings.Cluster cluster = services.settings().cluster();
+        // As with a joining node, a client certificate is not enough.
+        boolean isProven =
+                (cluster.hasOwnSecret() || !all.transport().isAuthenticated()) && JoinProof.isSigned(cluster, message);
+        if (!message.cluster().equals(cluster.name()) || !message.refusal().isEmpty() || link == null && !isProven) {
             return;
         }
         try {
-            if (link == null) {
-                learnFromStranger(from, message);
-                return;
-            }
             ClusterState state = ClusterStateCodec.decode(message.state());
-            if (!current.isRelated(state)) {
-                warnOfOtherCluster(link, state);
-            } else if (isAfter(latest, state)) {
+            if (state.id() != current.id() || state.owners().partitions() != services.partitions()) {
+                noteStranger(from, state);
+            } else if (link != null && isAfter(latest, state)) {
                 sendTo(link);
             } else {
                 follow(state, from);
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("node {}: ignored a message from {}: {}", services.id(), link, e.getMessage());
+            LOG.warn("node {}: ignored a message from {}: {}", services.id(), ForeignText.shown(from), e.getMessage());
         }
     }
 
-    /** As with a joining node, a client certificate is not enough. */
-    private void learnFromStranger(String from, ClusterStateMessage message) {
-        NodeSettings.Cluster cluster = services.settings().cluster();
-        boolean needsSecret = all.transport().isAuthenticated() && !cluster.hasOwnSecret();
-        if (isAlone() && !needsSecret && JoinProof.isSigned(cluster, message)) {
-            returnTo(ClusterStateCodec.decode(message.state()), from);
+    /** This node may be the one that is in the wrong cluster, so it must not pass for a ready one. */
+    private void noteStranger(String from, ClusterState theirs) {
+        if (!theirs.currentIds().contains(services.id()) || !theirs.currentIds().contains(from)) {
+            return;
         }
-    }
-
-    private void warnOfOtherCluster(PeerLink link, ClusterState state) {
-        if (!hasWarned) {
-            hasWarned = true;
-            LOG.warn(
-                    "node {}: ignored {} of another cluster with the name {}, which {} belongs to: give each"
-                            + " cluster its own cluster.name",
-                    services.id(),
-                    state,
-                    services.settings().cluster().name(),
-                    link);
+        String problem =
+                "cluster " + theirs.fullName(services.settings().cluster().name()) + " of "
+                        + theirs.currentIds() + " calls this node its member, but it belongs to " + cluster()
+                        + ": if they are right, restart it with an empty data directory and their seeds; if not, give it"
+                        + " another address, or remove it there";
+        if (calledByStranger().isEmpty()) {
+            LOG.warn("node {}: {}", services.id(), ForeignText.shown(problem));
         }
+        stranger = new Call(problem, services.runtime().nanoTime());
     }
 
     private void follow(ClusterState state, String learnedFrom) {
@@ -270,7 +281,7 @@ public final class ClusterStates {
         bringIntoUse();
         lead();
         finishVote();
-        sendToFounder();
+        callMissing();
     }
 
     /**
@@ -285,44 +296,14 @@ public final class ClusterStates {
     }
 
     /**
-     * Sends the cluster state to the first member while that member does not answer. It has no seeds, so it would start
-     * a new cluster if it lost its disk.
+     * Sends the cluster state to the members that do not answer. They may know none of the present members, as after
+     * the restore of an old backup, or have no state at all.
      */
-    private void sendToFounder() {
-        ClusterState state = current;
-        if (state.number() > 0 && isLeader(state)) {
-            state.members().stream()
-                    .filter(member -> member.standing() != Standing.REMOVED && state.beganWith(member.id()))
-                    .map(member -> links.get(member.id()))
-                    .filter(link -> link != null && !link.isLinked())
+    private void callMissing() {
+        if (keepsAddresses() && isLeader(current)) {
+            links.values().stream()
+                    .filter(link -> !link.isLinked() && !link.isRemoved())
                     .forEach(this::sendTo);
-        }
-    }
-
-    /** Returns whether this node has never known another member. */
-    private boolean isAlone() {
-        return latest.number() == 0 && latest.members().size() == 1;
-    }
-
-    /**
-     * Rejoins a cluster of which this lone node was the first member, which means that it has lost its disk. Once a
-     * member has sent it the state, it copies its data from the others and hands off the writes that it accepted alone.
-     */
-    private void returnTo(ClusterState state, String learnedFrom) {
-        String self = services.id();
-        // Stored first: this node must never pass for an owner that has its data.
-        if (state.beganWith(self) && services.recovery().markUnknown()) {
-            Runnable rejoin = () -> {
-                if (isAlone()) {
-                    LOG.warn(
-                            "node {}: data directory is empty and no seeds are set; rejoining the former cluster, {}",
-                            self,
-                            state);
-                    follow(state, learnedFrom);
-                }
-            };
-            // If the write fails, the leader's next message starts it again.
-            meta.sync(StoredClusterState.returning(), rejoin, failure -> {});
         }
     }
 
@@ -429,7 +410,7 @@ public final class ClusterStates {
         for (Member member : state.members()) {
             PeerLink link = links.get(member.id());
             Address address = link == null || !link.isLinked() ? null : link.isSelf() ? ownAddress() : link.address();
-            if (state.number() > 0 && address != null && !address.equals(member.address())) {
+            if (keepsAddresses() && address != null && !address.equals(member.address())) {
                 propose(state, state.moved(member.id(), address));
                 return;
             }

@@ -17,7 +17,6 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.spi.Address;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +32,12 @@ final class JoinRequestHandler {
     /** Unknown senders choose the reply address, and could fill the log or open connections without limit. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The request id of an answer. It tells an answer from the call of a member that misses the node. */
+    static final long ANSWER = 1;
+
+    static final String NEEDS_SECRET =
+            "the certificate of a client is not enough: with TLS, set the same cluster.secret on all nodes first";
+
     private final NodeServices services;
     private final List<Handshake.Setting> agreed;
     private final Links links;
@@ -47,38 +52,62 @@ final class JoinRequestHandler {
         this.refusedNanos = services.runtime().nanoTime() - REFUSAL_NANOS;
     }
 
+    /** Returns a node that asks to join as a member. */
+    static Member member(String id, JoinRequest request) {
+        return new Member(
+                id, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());
+    }
+
     void answer(String from, JoinRequest request) {
-        NodeSettings.Cluster cluster = services.settings().cluster();
-        List<String> differences = SharedSettings.differences(agreed, request.settings(), states.current());
-        Member known = states.current().member(from);
-        boolean isMember = known != null && isIn(states.current(), from);
-        if (!request.cluster().equals(cluster.name())) {
-            refuse(request.address(), "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there");
-        } else if (!isMember && links.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
-            refuse(
-                    request.address(),
-                    "the certificate of a client is not enough: with TLS, set the same cluster.secret on all nodes"
-                            + " first");
-        } else if (!isMember && !JoinProof.isOf(cluster, from, request.proof())) {
-            refuse(request.address(), "it has another cluster.secret");
-        } else if (!differences.isEmpty()) {
-            refuse(request.address(), "different configuration: " + String.join("; ", differences));
-        } else if (!reachesEachOther(request.address())) {
-            refuse(
-                    request.address(),
-                    "node " + services.id() + " is known as " + own() + ", and this one as " + request.address()
-                            + ": a loopback address works only if all nodes have one");
-        } else if (known != null && isMember && known.address().equals(request.address())) {
-            sendState(request.address(), states.current());
-        } else if (isMember) {
-            moved(from, request.address());
-        } else {
-            Member member = new Member(
-                    from, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());
-            refuseIfFailed(
-                    request.address(),
-                    states.proposer().changeAtOnce(state -> isIn(state, from) ? state : state.join(member)));
+        ClusterState current = states.current();
+        if (request.cluster().equals(states.cluster()) && current.id() != 0) {
+            // An old copy of a member's directory, from when it was alone: it learns the state as any member does.
+            return;
         }
+        String obstacle = obstacle(from, request);
+        if (!obstacle.isEmpty()) {
+            refuse(from, request, obstacle);
+        } else if (isIn(current, from)) {
+            readmit(from, request);
+        } else {
+            admit(from, request);
+        }
+    }
+
+    /** Returns why a node cannot join; empty if it can. */
+    private String obstacle(String from, JoinRequest request) {
+        NodeSettings.Cluster cluster = services.settings().cluster();
+        ClusterState current = states.current();
+        boolean isMember = isIn(current, from);
+        if (request.cluster().startsWith(cluster.name() + '/')) {
+            return "its data directory belongs to cluster " + request.cluster() + ", its seeds to " + states.cluster()
+                    + ". Data is never merged: join with an empty directory, or take cluster.seeds away";
+        }
+        if (!request.cluster().equals(cluster.name())) {
+            return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there";
+        }
+        if (!isMember && links.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
+            return NEEDS_SECRET;
+        }
+        if (!JoinProof.isOf(cluster, from, request.proof())) {
+            return "it has another cluster.secret";
+        }
+        List<String> differences = SharedSettings.differences(agreed, request.settings(), current);
+        if (!differences.isEmpty()) {
+            return "different configuration: " + String.join("; ", differences);
+        }
+        if (!reachesEachOther(request.address())) {
+            return "node " + services.id() + " is known as " + own() + ", and this one as " + request.address()
+                    + ": a loopback address works only if all nodes have one";
+        }
+        if (!isMember
+                && !cluster.isPreset()
+                && current.members().size() == 1
+                && services.engine().isInMemory()) {
+            return "node " + services.id() + " has no disk and no seed but itself, so after a restart it would found"
+                    + " a second cluster: give all nodes the same cluster.seeds, at least two, or use a disk";
+        }
+        return "";
     }
 
     private boolean reachesEachOther(Address other) {
@@ -95,19 +124,19 @@ final class JoinRequestHandler {
         return member != null && member.standing() != Standing.REMOVED && !member.isExpected();
     }
 
-    /** Records a new address for a member that has lost its disk, unless a node with its id runs at the known one. */
-    private void moved(String member, Address address) {
+    /** Answers a member that has no data, unless a node with its id runs at another address. That needs no vote. */
+    private void readmit(String member, JoinRequest request) {
         PeerLink link = links.byId().get(member);
-        if (link == null || !link.isLinked()) {
-            refuseIfFailed(address, states.proposer().changeAtOnce(state -> state.moved(member, address)));
+        if (link == null || !link.isLinked() || !link.isSelf() && link.address().equals(request.address())) {
+            sendState(request.address(), states.current());
         } else if (link.isSelf()) {
-            refuse(address, taken(member));
+            refuse(member, request, taken(member));
         } else {
             // The node at the known address may have died a moment ago. Then the new one asks again, and finds no link.
             long heardNanos = link.heardNanos();
             services.runtime().schedule(PeerLink.SILENCE_NANOS, () -> {
-                if (link.heardNanos() != heardNanos) {
-                    refuse(address, taken(member));
+                if (link.heardNanos() != heardNanos && !link.address().equals(request.address())) {
+                    refuse(member, request, taken(member));
                 }
             });
         }
@@ -117,34 +146,40 @@ final class JoinRequestHandler {
         return "node " + member + " is a member and runs at another address: give each node its own node.id";
     }
 
-    private void refuseIfFailed(Address to, CompletableFuture<ClusterState> change) {
-        var unused = change.whenComplete((state, failure) -> {
-            if (failure == null) {
-                // At once: writes wait for it from now on.
-                sendState(to, state);
-            } else if (failure instanceof IllegalArgumentException) {
-                refuse(to, String.valueOf(failure.getMessage()));
-            }
-            // Otherwise the joining node asks again, here or at another seed.
-        });
+    private void admit(String id, JoinRequest request) {
+        var unused = states.proposer()
+                .changeAtOnce(state -> isIn(state, id) ? state : state.join(member(id, request)))
+                .whenComplete((state, failure) -> {
+                    if (failure == null) {
+                        // At once: writes wait for it from now on.
+                        sendState(request.address(), state);
+                    } else if (failure instanceof IllegalArgumentException) {
+                        refuse(id, request, String.valueOf(failure.getMessage()));
+                    }
+                    // Otherwise the joining node asks again, here or at another seed.
+                });
     }
 
     private void sendState(Address to, ClusterState state) {
         send(to, JoinProof.signed(services.settings().cluster(), ClusterStateCodec.encode(state)));
     }
 
-    private void refuse(Address to, String why) {
+    /** A node that knows the secret always gets the reason. */
+    private void refuse(String from, JoinRequest request, String why) {
+        NodeSettings.Cluster cluster = services.settings().cluster();
         long now = services.runtime().nanoTime();
-        if (now - refusedNanos >= REFUSAL_NANOS) {
+        boolean isDue = now - refusedNanos >= REFUSAL_NANOS;
+        if (isDue) {
             refusedNanos = now;
-            String shown = ForeignText.shown("the node at " + to + " cannot join: " + why);
+            String shown = ForeignText.shown("the node at " + request.address() + " cannot join: " + why);
             LOG.warn("node {}: {}", services.id(), shown);
-            String cluster = services.settings().cluster().name();
-            send(to, new ClusterStateMessage(cluster, new byte[0], why, new byte[0]));
+        }
+        if (isDue || JoinProof.isOf(cluster, from, request.proof())) {
+            send(request.address(), new ClusterStateMessage(cluster.name(), new byte[0], why, new byte[0]));
         }
     }
 
     private void send(Address to, ClusterStateMessage message) {
-        links.transport().send(to, new MessageFrame(new Envelope(services.id(), message)));
+        links.transport().send(to, new MessageFrame(new Envelope(services.id(), 0, 0, 0, ANSWER, 0, message)));
     }
 }

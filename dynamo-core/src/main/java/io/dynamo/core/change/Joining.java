@@ -5,11 +5,16 @@ import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.NodeRuntime;
@@ -18,89 +23,208 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Asks the configured seeds in turn to admit this node, until one answers. Thread: any. */
+/**
+ * Finds the cluster of a new node (ADR 0043): asks the seeds in turn to admit it, and founds the cluster if none of them
+ * has one. Thread: any; its state is confined to a lane.
+ */
 public final class Joining implements Transport.Receiver {
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     // Two seeds that ask the members for their votes at the same time would disturb each other.
-    private static final int ASKED_IN_A_ROW = 4;
+    private static final int ASKED_IN_A_ROW = 8;
+    /** The rounds in which members that still run would have reached this node, or answered it. */
+    private static final int ROUNDS_TO_LISTEN = 10;
+
+    /** A member whose heartbeat has arrived sends its state only when its old link has ended. */
+    private static final int ROUNDS_AFTER_A_HEARTBEAT = 28;
+
+    private static final int ROUNDS_UNTIL_LOGGED = 20;
+    private static final int FRAMES_MAX = 256;
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final Transport transport;
-    private final MessageFrame request;
+    private final int directory;
+    private final Founding founding;
+    private final Lane lane;
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
+    // The state of members that call this node one of theirs, although no seed does.
+    private @Nullable ClusterState called;
+    private volatile boolean hasCluster;
+    private int roundsToListen = ROUNDS_TO_LISTEN;
 
-    /**
-     * @param settings the settings, with at least one seed
-     * @param transport the transport, which must pass frames to this object
-     * @param address the address at which others reach this node
-     */
-    public Joining(NodeRuntime runtime, NodeSettings settings, Transport transport, Address address, byte[] directory) {
+    /** The transport must pass its frames to this object. */
+    public Joining(NodeRuntime runtime, NodeSettings settings, Transport transport, byte[] directory) {
         this.runtime = runtime;
         this.settings = settings;
         this.transport = transport;
-        NodeSettings.Member self = settings.cluster().members().get(0);
-        JoinRequest message = new JoinRequest(
-                settings.cluster().name(),
-                address,
-                self.weight(),
-                self.zone(),
-                SharedSettings.of(settings),
-                Incarnation.tagOf(directory),
-                JoinProof.of(settings.cluster(), settings.nodeId()));
-        this.request = new MessageFrame(new Envelope(settings.nodeId(), message));
+        this.directory = Incarnation.tagOf(directory);
+        this.founding = new Founding(settings);
+        this.lane = new Lane(runtime, () -> {}, joined::completeExceptionally);
     }
 
     /**
-     * Starts asking.
+     * Starts asking. A node without seeds founds a cluster at once.
      *
      * @return the state in which this node is a member; fails with an {@link UnavailableException} if it is refused
      */
     public CompletableFuture<ClusterState> start() {
-        ask(0);
+        if (settings.cluster().seeds().isEmpty()) {
+            joined.complete(first(List.of(JoinRequestHandler.member(settings.nodeId(), request()))));
+        } else {
+            lane.execute(() -> ask(0));
+        }
         return joined;
     }
 
-    private void ask(int attempt) {
-        List<Address> seeds = settings.cluster().seeds();
-        if (seeds.stream().allMatch(transport::isRefusedBy)) {
-            refused(transport.problem(seeds.get(0)));
+    /**
+     * Makes sure that the seeds of a node that is alone in its cluster do not have another one.
+     *
+     * @return the given state, unless a seed refuses the node within a short time
+     */
+    public CompletableFuture<ClusterState> confirm(ClusterState own) {
+        hasCluster = true;
+        lane.execute(() -> confirm(own, 0));
+        return joined;
+    }
+
+    private void confirm(ClusterState own, int round) {
+        List<Address> others = settings.cluster().seeds(transport).stream()
+                .filter(seed -> !seed.equals(settings.self().address()))
+                .toList();
+        if (others.isEmpty() || round == ROUNDS_TO_LISTEN) {
+            joined.complete(own);
         } else if (!joined.isDone()) {
-            transport.send(seeds.get(attempt / ASKED_IN_A_ROW % seeds.size()), request);
-            runtime.schedule(AGAIN_NANOS, () -> ask(attempt + 1));
+            others.forEach(
+                    seed -> send(seed, request(own.fullName(settings.cluster().name()))));
+            lane.schedule(AGAIN_NANOS, () -> confirm(own, round + 1));
         }
+    }
+
+    private void ask(int round) {
+        List<Address> seeds = settings.cluster().seeds(transport);
+        List<Address> silent = founding.silent(seeds, runtime.nanoTime());
+        if (!silent.isEmpty() && silent.stream().allMatch(transport::isRefusedBy)) {
+            refused(transport.problem(silent.get(0)));
+        } else if (silent.isEmpty() && called != null) {
+            joined.complete(called);
+        } else if (silent.isEmpty() && round >= roundsToListen && founding.isFounder()) {
+            found();
+        }
+        if (joined.isDone()) {
+            return;
+        }
+        seeds.forEach(seed -> send(seed, new SeedProbe(request(), founding.seeds(), seed.toString(), false)));
+        if (!silent.isEmpty()) {
+            send(silent.get(round / ASKED_IN_A_ROW % silent.size()), request());
+        }
+        if (round == ROUNDS_UNTIL_LOGGED) {
+            LOG.info(
+                    "node {}: waits to be admitted, or for all seeds to start; no answer from {}",
+                    settings.nodeId(),
+                    silent);
+        }
+        lane.schedule(AGAIN_NANOS, () -> ask(round + 1));
+    }
+
+    private void found() {
+        List<Member> founders = founding.founders();
+        boolean isUnproven = founders.size() > 1
+                && transport.isAuthenticated()
+                && !settings.cluster().hasOwnSecret();
+        String obstacle =
+                isUnproven ? JoinRequestHandler.NEEDS_SECRET : founding.obstacle(first(founders.subList(0, 1)));
+        if (obstacle.isEmpty()) {
+            joined.complete(first(founders));
+        } else {
+            refused(obstacle);
+        }
+    }
+
+    private ClusterState first(List<Member> members) {
+        long id = runtime.random("cluster").nextLong() | 1;
+        return ClusterState.founded(
+                id, members, settings.cluster().partitions(), settings.store("").n());
+    }
+
+    private JoinRequest request() {
+        return request(settings.cluster().name());
+    }
+
+    private JoinRequest request(String cluster) {
+        NodeSettings.Member self = settings.self();
+        return new JoinRequest(
+                cluster,
+                self.address(),
+                self.weight(),
+                self.zone(),
+                SharedSettings.of(settings),
+                directory,
+                JoinProof.of(settings.cluster(), settings.nodeId()));
+    }
+
+    private void send(Address to, Message.Notice message) {
+        transport.send(to, new MessageFrame(new Envelope(settings.nodeId(), message)));
     }
 
     @Override
     public void receive(Frame frame) {
-        ClusterStateMessage answer = open(frame);
-        if (answer == null) {
-            return;
-        }
-        if (answer.state().length == 0) {
-            refused(answer.refusal());
-            return;
-        }
-        if (JoinProof.isSigned(settings.cluster(), answer)) {
-            ClusterState state = ClusterStateCodec.decode(answer.state());
-            if (state.currentIds().contains(settings.nodeId())) {
-                joined.complete(state);
+        var unused = lane.offer(() -> handle(frame), FRAMES_MAX);
+    }
+
+    private void handle(Frame frame) {
+        try {
+            Envelope envelope = MessageFrame.open(frame);
+            if (envelope.message() instanceof ClusterStateMessage message) {
+                onState(message, envelope.request() == JoinRequestHandler.ANSWER);
+            } else if (envelope.message() instanceof SeedProbe probe) {
+                onProbe(envelope.from(), probe);
+            } else if (envelope.message() instanceof Handshake) {
+                roundsToListen = ROUNDS_AFTER_A_HEARTBEAT;
             }
+        } catch (IllegalArgumentException e) {
+            LOG.debug("node {}: dropped a malformed frame", settings.nodeId());
+        }
+    }
+
+    private void onState(ClusterStateMessage message, boolean isAnswer) {
+        if (message.state().length == 0) {
+            refused(message.refusal());
+            return;
+        }
+        if (hasCluster || !JoinProof.isSigned(settings.cluster(), message)) {
+            return;
+        }
+        ClusterState state = ClusterStateCodec.decode(message.state());
+        if (!state.currentIds().contains(settings.nodeId())) {
+            return;
+        }
+        if (isAnswer) {
+            joined.complete(state);
+        } else {
+            // The seeds decide first: the caller may belong to another cluster, which once had a node at this address.
+            called = state;
+        }
+    }
+
+    private void onProbe(String from, SeedProbe probe) {
+        if (hasCluster
+                || joined.isDone()
+                || !JoinProof.isOf(settings.cluster(), from, probe.node().proof())) {
+            return;
+        }
+        if (probe.isAnswer()) {
+            founding.answered(from, probe, runtime.nanoTime());
+        } else {
+            send(probe.node().address(), new SeedProbe(request(), founding.seeds(), probe.asked(), true));
         }
     }
 
     private void refused(String why) {
         joined.completeExceptionally(new UnavailableException("node " + settings.nodeId() + " was refused: " + why));
-    }
-
-    private static @Nullable ClusterStateMessage open(Frame frame) {
-        try {
-            return MessageFrame.open(frame).message() instanceof ClusterStateMessage answer ? answer : null;
-        } catch (IllegalArgumentException e) {
-            // The sender is not trusted.
-            return null;
-        }
     }
 }

@@ -4,6 +4,7 @@ import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
 import static io.dynamo.core.codec.ForeignText.checked;
 
+import com.google.protobuf.MessageLite;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.datadir.PurgeProgress;
@@ -18,8 +19,11 @@ import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
+import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
 import io.dynamo.spi.Address;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Encodes the messages about members: heartbeats, probes, gossip and changes of the cluster state. */
 final class MembershipCodec {
@@ -71,10 +75,9 @@ final class MembershipCodec {
             Row.of(
                     MessageCase.GOSSIP,
                     GossipMessage.class,
-                    (out, gossip) -> out.setGossip(
-                            Wire.Gossip.newBuilder().setTable(gossip.table()).setClusterState(gossip.clusterState())),
+                    (out, gossip) -> out.setGossip(encode(gossip)),
                     Wire.Envelope::getGossip,
-                    in -> new GossipMessage(in.getTable(), in.getClusterState())),
+                    MembershipCodec::decode),
             Row.of(
                     MessageCase.DIRECTORY_TABLE,
                     DirectoryTableMessage.class,
@@ -128,35 +131,30 @@ final class MembershipCodec {
             Row.of(
                     MessageCase.JOIN,
                     JoinRequest.class,
-                    (out, join) -> out.setJoin(Wire.JoinRequest.newBuilder()
-                            .setCluster(join.cluster())
-                            .setHost(join.address().host())
-                            .setPort(join.address().port())
-                            .setWeight(join.weight())
-                            .setZone(join.zone())
-                            .addAllSettings(map(join.settings(), MembershipCodec::encode))
-                            .setDirectory(join.directory())
-                            .setProof(wrap(join.proof()))),
-                    MembershipCodec::joinOf,
-                    in -> new JoinRequest(
-                            checked("cluster", in.getCluster()),
-                            address(in.getHost(), in.getPort()),
-                            in.getWeight(),
-                            checked("zone", in.getZone()),
-                            map(in.getSettingsList(), MembershipCodec::decode),
-                            in.getDirectory(),
-                            in.getProof().toByteArray())));
+                    (out, join) -> out.setJoin(encode(join)),
+                    in -> bounded(in, in.getJoin()),
+                    MembershipCodec::decode),
+            Row.of(
+                    MessageCase.SEED_PROBE,
+                    SeedProbe.class,
+                    (out, probe) -> out.setSeedProbe(Wire.SeedProbe.newBuilder()
+                            .setNode(encode(probe.node()))
+                            .setSeeds(probe.seeds())
+                            .setAsked(probe.asked())
+                            .setAnswer(probe.isAnswer())),
+                    in -> bounded(in, in.getSeedProbe()),
+                    in -> new SeedProbe(decode(in.getNode()), in.getSeeds(), in.getAsked(), in.getAnswer())));
 
     private MembershipCodec() {}
 
     /** Checks the sender and the size of a request to join, which any caller may send. */
-    private static Wire.JoinRequest joinOf(Wire.Envelope in) {
+    private static <M extends MessageLite> M bounded(Wire.Envelope in, M request) {
         checked("node id", in.getFrom());
-        int bytes = in.getJoin().getSerializedSize();
+        int bytes = request.getSerializedSize();
         if (bytes > JOIN_BYTES_MAX) {
             throw new IllegalArgumentException("a request to join of " + bytes + " bytes; allowed: " + JOIN_BYTES_MAX);
         }
-        return in.getJoin();
+        return request;
     }
 
     private static Address address(String host, int port) {
@@ -213,6 +211,46 @@ final class MembershipCodec {
                 in.getCopying(),
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()));
+    }
+
+    private static Wire.Gossip.Builder encode(GossipMessage gossip) {
+        Wire.Gossip.Builder out =
+                Wire.Gossip.newBuilder().setTable(gossip.table()).setClusterState(gossip.clusterState());
+        gossip.moved()
+                .forEach((node, address) -> out.addMoved(Wire.Moved.newBuilder()
+                        .setNode(node)
+                        .setHost(address.host())
+                        .setPort(address.port())));
+        return out;
+    }
+
+    private static GossipMessage decode(Wire.Gossip in) {
+        Map<String, Address> moved = new TreeMap<>();
+        in.getMovedList().forEach(one -> moved.put(one.getNode(), address(one.getHost(), one.getPort())));
+        return new GossipMessage(in.getTable(), in.getClusterState(), moved);
+    }
+
+    private static Wire.JoinRequest.Builder encode(JoinRequest join) {
+        return Wire.JoinRequest.newBuilder()
+                .setCluster(join.cluster())
+                .setHost(join.address().host())
+                .setPort(join.address().port())
+                .setWeight(join.weight())
+                .setZone(join.zone())
+                .addAllSettings(map(join.settings(), MembershipCodec::encode))
+                .setDirectory(join.directory())
+                .setProof(wrap(join.proof()));
+    }
+
+    private static JoinRequest decode(Wire.JoinRequest in) {
+        return new JoinRequest(
+                checked("cluster", in.getCluster()),
+                address(in.getHost(), in.getPort()),
+                in.getWeight(),
+                checked("zone", in.getZone()),
+                map(in.getSettingsList(), MembershipCodec::decode),
+                in.getDirectory(),
+                in.getProof().toByteArray());
     }
 
     private static Wire.Setting encode(Handshake.Setting setting) {

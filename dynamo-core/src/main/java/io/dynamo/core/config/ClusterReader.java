@@ -3,142 +3,66 @@ package io.dynamo.core.config;
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.spi.Address;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** Reads the node id and the members of the cluster. */
+/** Reads the node's id and address, and the settings of its cluster. */
 final class ClusterReader {
 
     private static final String SINGLE_NODE = "a";
-    private static final String LOOPBACK = "127.0.0.1";
+    private static final int PORT_MAX = 65_535;
 
     private final RawSettings raw;
-    private final Optional<Address> listening;
 
-    /** Takes the listening address of the transport, which is the address of a node without other members. */
-    ClusterReader(RawSettings raw, Optional<Address> listening) {
+    ClusterReader(RawSettings raw) {
         this.raw = raw;
-        this.listening = listening;
     }
 
-    Cluster cluster(String nodeId) {
+    /** Takes the listening address of the transport, which is the node's unless {@code node.address} is set. */
+    Cluster cluster(String nodeId, Address listening) {
         String name = raw.read(Schema.CLUSTER_NAME);
         String secret = raw.find(Schema.CLUSTER_SECRET).orElse(Cluster.derivedSecret(name));
-        List<Member> members = members(nodeId);
+        Address address = raw.find(Schema.NODE_ADDRESS)
+                .flatMap(text -> address(Schema.NODE_ADDRESS.name(), text))
+                .orElse(listening);
+        Member self = new Member(nodeId, address, raw.read(Schema.NODE_WEIGHT), raw.read(Schema.NODE_ZONE));
+        List<Address> seeds = raw.indexes(Schema.SEEDS).stream()
+                .flatMap(place -> address(
+                        Schema.SEED.at(place), raw.find(Schema.SEED, place).orElse(""))
+                        .stream())
+                .toList();
         int partitions = raw.read(Schema.PARTITIONS);
-        if (partitions < members.size()) {
-            raw.problem(raw.show(Schema.PARTITIONS.name(), partitions) + "; allowed: at least " + members.size()
-                    + ", the number of members");
+        if (partitions < seeds.size()) {
+            raw.problem(raw.show(Schema.PARTITIONS.name(), partitions) + "; allowed: at least " + seeds.size()
+                    + ", the number of seeds");
         }
-        return new Cluster(name, secret, partitions, members, raw.read(Schema.READY_TIMEOUT), seeds());
+        return new Cluster(name, secret, partitions, List.of(self), raw.read(Schema.READY_TIMEOUT), seeds, false);
     }
 
-    private List<Address> seeds() {
-        List<Address> seeds = new ArrayList<>();
-        for (String place : raw.indexes(Schema.SEEDS)) {
-            String seed = raw.find(Schema.SEED, place).orElse("");
-            int colon = seed.lastIndexOf(':');
-            String port = seed.substring(colon + 1);
-            if (colon < 1 || !port.matches("\\d{1,5}") || Integer.parseInt(port) > 65_535) {
-                raw.refuse(Schema.SEED.at(place), "HOST:PORT of a member");
-            } else {
-                seeds.add(new Address(seed.substring(0, colon), Integer.parseInt(port)));
-            }
+    private Optional<Address> address(String setting, String text) {
+        int colon = text.lastIndexOf(':');
+        Optional<Integer> port = port(text.substring(colon + 1)).filter(number -> colon > 0);
+        if (port.isEmpty()) {
+            raw.refuse(setting, "HOST:PORT");
         }
-        if (!seeds.isEmpty() && !places().isEmpty()) {
-            raw.refuse(Schema.SEED.at(raw.indexes(Schema.SEEDS).get(0)), "either seeds or " + Schema.MEMBERS);
-        }
-        return List.copyOf(seeds);
+        return port.map(number -> new Address(text.substring(0, colon), number));
+    }
+
+    static Optional<Integer> port(String text) {
+        return Optional.of(text)
+                .filter(digits -> digits.matches("\\d{1,5}"))
+                .map(Integer::parseInt)
+                .filter(number -> number <= PORT_MAX);
     }
 
     String nodeId() {
-        Optional<String> id = raw.find(Schema.NODE_ID);
-        List<String> members = places().stream()
-                .flatMap(place -> raw.find(Schema.MEMBER_ID, place).stream())
-                .toList();
-        boolean single = places().isEmpty();
-        boolean refusedAlready = id.isEmpty() && raw.has(Schema.NODE_ID.name());
-        String allowed = "one of the members " + String.join(", ", members);
-        if (single
-                && !refusedAlready
-                && id.isEmpty()
-                && !raw.indexes(Schema.SEEDS).isEmpty()) {
-            id = HostName.asId();
-            if (id.isEmpty()) {
-                raw.missing(Schema.NODE_ID.name(), Schema.SEEDS, "an id that no member of the cluster has");
-            }
-        } else if (!single && !refusedAlready && id.isEmpty()) {
-            raw.missing(Schema.NODE_ID.name(), Schema.MEMBERS, allowed);
-        } else if (!single && !refusedAlready && !members.contains(id.get())) {
-            raw.refuse(Schema.NODE_ID.name(), allowed);
+        if (raw.has(Schema.NODE_ID.name()) || raw.indexes(Schema.SEEDS).isEmpty()) {
+            return raw.find(Schema.NODE_ID).orElse(SINGLE_NODE);
         }
-        return id.orElse(single || members.isEmpty() ? SINGLE_NODE : members.get(0));
-    }
-
-    private List<Member> members(String nodeId) {
-        List<String> places = places();
-        if (places.isEmpty()) {
-            return List.of(new Member(
-                    nodeId,
-                    listening.orElse(new Address(LOOPBACK, 0)),
-                    raw.read(Schema.NODE_WEIGHT),
-                    raw.read(Schema.NODE_ZONE)));
+        Optional<String> id = HostName.asId();
+        if (id.isEmpty()) {
+            raw.missing(Schema.NODE_ID.name(), Schema.SEEDS, "an id that no member of the cluster has");
         }
-        for (SettingDefinition<?> alone : List.of(Schema.NODE_WEIGHT, Schema.NODE_ZONE)) {
-            if (raw.has(alone.name())) {
-                raw.refuse(alone.name(), "only without " + Schema.MEMBERS + ", which sets it for each member");
-            }
-        }
-        List<Member> members = new ArrayList<>();
-        for (String place : places) {
-            members.add(member(place, places.size() > 1));
-        }
-        refuseDuplicates(places, members);
-        return List.copyOf(members);
-    }
-
-    private Member member(String place, boolean several) {
-        String idName = Schema.MEMBER_ID.at(place);
-        Optional<String> id = raw.find(Schema.MEMBER_ID, place);
-        if (!raw.has(idName)) {
-            raw.refuse(idName, Schema.MEMBER_ID.type().allowed());
-        }
-        String portName = Schema.MEMBER_PORT.at(place);
-        Optional<Integer> port = raw.find(Schema.MEMBER_PORT, place);
-        if (several && !raw.has(portName)) {
-            raw.refuse(portName, Schema.MEMBER_PORT.type().allowed());
-        }
-        return new Member(
-                id.orElse(""),
-                new Address(raw.read(Schema.MEMBER_HOST, place), port.orElse(0)),
-                raw.read(Schema.MEMBER_WEIGHT, place),
-                raw.read(Schema.MEMBER_ZONE, place));
-    }
-
-    private void refuseDuplicates(List<String> places, List<Member> members) {
-        Map<String, String> ids = new LinkedHashMap<>();
-        Map<Address, String> addresses = new LinkedHashMap<>();
-        for (int i = 0; i < members.size(); i++) {
-            String idName = Schema.MEMBER_ID.at(places.get(i));
-            String other = ids.putIfAbsent(members.get(i).id(), idName);
-            if (other != null && !members.get(i).id().isEmpty()) {
-                raw.refuse(idName, "an id that no other member has; same as " + raw.show(other));
-            }
-            Address address = members.get(i).address();
-            String portName = Schema.MEMBER_PORT.at(places.get(i));
-            String taken = address.port() == 0 ? null : addresses.putIfAbsent(address, portName);
-            if (taken != null) {
-                raw.refuse(
-                        portName,
-                        "an address that no other member has; " + address + " is also used by " + raw.show(taken));
-            }
-        }
-    }
-
-    private List<String> places() {
-        return raw.indexes(Schema.MEMBERS);
+        return id.orElse(SINGLE_NODE);
     }
 }

@@ -27,7 +27,7 @@ public final class ConfigFiles {
     private ConfigFiles() {}
 
     /**
-     * Reads a file. Objects become dotted names and lists become numbered ones ({@code cluster.members.0.id}). Keys set
+     * Reads a file. Objects become dotted names and lists become numbered ones ({@code cluster.seeds.0}). Keys set
      * to null count as not set.
      *
      * @return the settings by dotted name without the leading {@code dynamo.}, in the order of the file, with

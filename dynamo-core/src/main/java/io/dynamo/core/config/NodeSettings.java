@@ -2,6 +2,7 @@ package io.dynamo.core.config;
 
 import io.dynamo.core.ring.Placement;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,11 @@ public record NodeSettings(
      * @param name the name; nodes of other clusters are refused
      * @param secret the key that signs context tokens, and that a node must know to join
      * @param partitions Q, the number of partitions; fixed for the life of the cluster
-     * @param members the members in the order of the configuration; never empty
+     * @param members this node; if the cluster is preset, all its first members
      * @param readyTimeout how long opening a node waits for a quorum of members
-     * @param seeds the members that this node asks to join through; empty if it is one of the first members
+     * @param seeds the nodes that this one asks for its cluster
+     * @param isPreset whether a program that starts all first members has named them, as a local cluster or a simulation
+     *     does; such a cluster is not founded, and has no id
      */
     public record Cluster(
             String name,
@@ -42,16 +45,17 @@ public record NodeSettings(
             int partitions,
             List<Member> members,
             Duration readyTimeout,
-            List<Address> seeds) {
+            List<Address> seeds,
+            boolean isPreset) {
 
-        /** Creates a cluster of fixed first members. */
+        /** Creates a preset cluster. */
         public Cluster(String name, String secret, int partitions, List<Member> members, Duration readyTimeout) {
-            this(name, secret, partitions, members, readyTimeout, List.of());
+            this(name, secret, partitions, members, readyTimeout, List.of(), true);
         }
 
         /** Returns the same cluster for a node that joins it. */
         public Cluster joining(List<Address> others) {
-            return new Cluster(name, secret, partitions, members, readyTimeout, others);
+            return new Cluster(name, secret, partitions, members, readyTimeout, others, false);
         }
 
         /** Returns the secret of a cluster without a configured one. It can be derived from the name of the cluster. */
@@ -59,19 +63,29 @@ public record NodeSettings(
             return "cluster " + name;
         }
 
+        /** Returns the seeds, each at all its addresses. */
+        public List<Address> seeds(Transport transport) {
+            return seeds.stream()
+                    .flatMap(seed -> transport.resolve(seed).stream())
+                    .distinct()
+                    .toList();
+        }
+
         /** Returns whether the secret was configured. */
         public boolean hasOwnSecret() {
             return !secret.equals(derivedSecret(name));
         }
 
-        /** Returns whether there are other members. */
-        public boolean isShared() {
-            return members.size() > 1 || !seeds.isEmpty();
+        /** Returns the same cluster with preset first members. */
+        public Cluster preset(List<Member> first) {
+            return new Cluster(name, secret, partitions, first, readyTimeout);
         }
 
-        /** Returns the same cluster with other members. */
-        public Cluster with(List<Member> others) {
-            return new Cluster(name, secret, partitions, others, readyTimeout, seeds);
+        /** Returns the same cluster for a node that is reached at another address. */
+        public Cluster at(Address address) {
+            Member self = members.get(0);
+            List<Member> moved = List.of(new Member(self.id(), address, self.weight(), self.zone()));
+            return new Cluster(name, secret, partitions, moved, readyTimeout, seeds, isPreset);
         }
     }
 
@@ -233,6 +247,14 @@ public record NodeSettings(
     public NodeSettings with(Cluster other) {
         return new NodeSettings(
                 nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, profiles);
+    }
+
+    /** Returns this node as a member. */
+    public Member self() {
+        return cluster.members().stream()
+                .filter(member -> member.id().equals(nodeId))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns the largest N of a store in a placement. */

@@ -15,13 +15,12 @@ final class Schema {
 
     static final String STORES = "stores";
     static final String PROFILES = "profiles";
-    static final String MEMBERS = "cluster.members";
     static final String SEEDS = "cluster.seeds";
 
     static final SettingDefinition<String> NODE_ID = SettingDefinition.computed(
             "node.id",
             SettingType.name(),
-            "a; with seeds the name of the machine; with members required",
+            "a; with seeds the name of the machine",
             "Id of this node. It stays the same across restarts.");
 
     static final SettingDefinition<String> CLUSTER_NAME = SettingDefinition.of(
@@ -47,40 +46,23 @@ final class Schema {
             "cluster.seeds.INDEX",
             SettingType.text(300),
             "none",
-            "HOST:PORT of a member. A node with seeds joins their cluster at its first start. Give several, in case one"
-                    + " is down. Not together with cluster.members.");
+            "HOST:PORT of a node. Give all nodes the same seeds, such as the first three. A new node joins their"
+                    + " cluster; if none of the seeds has one, they found it together.");
     static final SettingDefinition<Integer> NODE_WEIGHT = SettingDefinition.computed(
             "node.weight",
             SettingType.number(1, 1_000),
             "1",
-            "Share of the partitions, relative to the other members; for a node without cluster.members.");
+            "Share of the partitions, relative to the other members.");
     static final SettingDefinition<String> NODE_ZONE = SettingDefinition.computed(
             "node.zone",
             SettingType.textOrEmpty(64),
             "",
-            "Zone (data center or rack) of a node without cluster.members.");
-    static final SettingDefinition<String> MEMBER_ID = SettingDefinition.computed(
-            "cluster.members.INDEX.id", SettingType.name(), "required", "Node id of the member.");
-    static final SettingDefinition<String> MEMBER_HOST = SettingDefinition.of(
-            "cluster.members.INDEX.host",
-            SettingType.text(255),
-            "127.0.0.1",
-            "Host name or IP address at which other members reach this one.");
-    static final SettingDefinition<Integer> MEMBER_PORT = SettingDefinition.computed(
-            "cluster.members.INDEX.port",
-            SettingType.number(1, 65_535),
-            "required if there are several members; else chosen at startup",
-            "Port at which other members reach this one.");
-    static final SettingDefinition<Integer> MEMBER_WEIGHT = SettingDefinition.of(
-            "cluster.members.INDEX.weight",
-            SettingType.number(1, 1_000),
-            "1",
-            "Share of the partitions, relative to the other members.");
-    static final SettingDefinition<String> MEMBER_ZONE = SettingDefinition.of(
-            "cluster.members.INDEX.zone",
-            SettingType.textOrEmpty(64),
-            "",
-            "Zone (data center or rack) of the member. The replicas of a key are spread over zones.");
+            "Zone (data center or rack) of this node. The replicas of a key are spread over zones.");
+    static final SettingDefinition<String> NODE_ADDRESS = SettingDefinition.computed(
+            "node.address",
+            SettingType.text(300),
+            "the host and port of the transport",
+            "HOST:PORT at which other nodes and clients reach this one, if the network maps its port.");
 
     static final SettingDefinition<Integer> N = SettingDefinition.of(
             "quorum.n",
@@ -296,16 +278,12 @@ final class Schema {
             NODE_ID,
             NODE_WEIGHT,
             NODE_ZONE,
+            NODE_ADDRESS,
             CLUSTER_NAME,
             CLUSTER_SECRET,
             PARTITIONS,
             READY_TIMEOUT,
             SEED,
-            MEMBER_ID,
-            MEMBER_HOST,
-            MEMBER_PORT,
-            MEMBER_WEIGHT,
-            MEMBER_ZONE,
             N,
             R,
             W,

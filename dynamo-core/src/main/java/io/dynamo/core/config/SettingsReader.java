@@ -48,9 +48,9 @@ public final class SettingsReader {
         PluginSelection storage = plugin(Schema.STORAGE_ENGINE, Schema.STORAGE_ENGINE.defaultValue());
         PluginSelection transport =
                 plugin(Schema.TRANSPORT_TYPE, raw.indexes(Schema.SEEDS).isEmpty() ? "in-process" : "grpc");
-        ClusterReader clusterReader = new ClusterReader(raw, listening(transport.name()));
+        ClusterReader clusterReader = new ClusterReader(raw);
         String nodeId = clusterReader.nodeId();
-        Cluster cluster = clusterReader.cluster(nodeId);
+        Cluster cluster = clusterReader.cluster(nodeId, listening(transport.name()));
         StoresReader stores = new StoresReader(raw);
         NodeSettings node = new NodeSettings(
                 nodeId,
@@ -118,12 +118,12 @@ public final class SettingsReader {
     }
 
     /** Returns the listening address of the transport. The transport itself reports wrong values. */
-    private Optional<Address> listening(String transport) {
+    private Address listening(String transport) {
         Setting host = settings.get("transport." + transport + ".host");
         Setting port = settings.get("transport." + transport + ".port");
-        String hostText = host == null ? Schema.MEMBER_HOST.defaultValue() : host.text();
-        Integer number = port == null ? null : Schema.MEMBER_PORT.type().parse(port.text());
-        return hostText.isBlank() ? Optional.empty() : Optional.of(new Address(hostText, number == null ? 0 : number));
+        return new Address(
+                host == null || host.text().isBlank() ? "127.0.0.1" : host.text(),
+                port == null ? 0 : ClusterReader.port(port.text()).orElse(0));
     }
 
     private Limits limits() {

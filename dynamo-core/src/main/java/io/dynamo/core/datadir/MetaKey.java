@@ -19,7 +19,7 @@ public record MetaKey(String name) {
     /** The {@link RecoveryState}. */
     public static final MetaKey RECOVERY = new MetaKey("behind");
 
-    /** The cluster state, once the members have changed. */
+    /** The cluster state, with the id of the cluster. */
     public static final MetaKey CLUSTER_STATE = new MetaKey("cluster-state");
 
     /** The number of the cluster state in which this node last deleted the records that it does not own. */

@@ -248,22 +248,6 @@ public final class RecoveryState {
     }
 
     /**
-     * Returns to {@link State#UNKNOWN}, because there are members that this node has not asked yet.
-     *
-     * @return whether the state is on disk; only then may other nodes learn of this one
-     */
-    public boolean markUnknown() {
-        Progress before = reached();
-        if (before.state() != State.UNKNOWN
-                && reached.compareAndSet(before, new Progress(State.UNKNOWN, new BitSet()))) {
-            isStored = false;
-            shown = reached();
-            write();
-        }
-        return isStored;
-    }
-
-    /**
      * Starts recovery because a member knows an earlier directory of this node. Does nothing if recovery was already
      * done once.
      *

@@ -10,14 +10,8 @@ import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * The cluster state in a data directory. The first one follows from {@code cluster.members} and is not stored. Once
- * members have changed, the configured ones no longer count.
- */
+/** The cluster state in a data directory. State 0 of a preset cluster follows from the settings, and is not stored. */
 public final class StoredClusterState {
-
-    // Stored in place of a state's number.
-    private static final long RETURNING = -1;
 
     private StoredClusterState() {}
 
@@ -46,16 +40,6 @@ public final class StoredClusterState {
     public static WriteBatch clean(long number) {
         return MetaKey.CLEAN_SINCE.put(
                 ByteBuffer.allocate(Long.BYTES).putLong(number).array());
-    }
-
-    /** Returns whether this node has returned to its cluster, and may have records that no other node has. */
-    public static boolean isReturning(MetaStore meta) {
-        return isClean(meta, RETURNING);
-    }
-
-    /** Returns a batch that records that this node is returning, until it has deleted its unowned data. */
-    public static WriteBatch returning() {
-        return clean(RETURNING);
     }
 
     private static ClusterState first(NodeSettings settings) {

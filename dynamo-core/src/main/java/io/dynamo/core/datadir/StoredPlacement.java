@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredPlacement {
 
-    private static final String MEMBERS = "cluster.members";
+    private static final String MEMBERS = "members";
     private static final String N = "quorum.n";
     private static final String STORES = "stores.";
     private static final String OF_STORE = ".n";

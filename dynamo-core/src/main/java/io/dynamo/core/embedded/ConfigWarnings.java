@@ -1,10 +1,8 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
-import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,29 +14,15 @@ final class ConfigWarnings {
     /**
      * Returns the warnings for a node.
      *
-     * @param bound the address at which it listens
      * @param isInMemory whether its storage engine has no disk
      */
-    static List<String> of(NodeSettings settings, Address bound, boolean isInMemory) {
+    static List<String> of(NodeSettings settings, boolean isInMemory) {
         List<String> warnings = new ArrayList<>();
-        ports(settings, bound, warnings);
+
         if (isInMemory) {
             settings.stores().forEach((name, store) -> durability(name, store, warnings));
         }
         return warnings;
-    }
-
-    /** Warns if other nodes use another port. This is not an error, as a network may map ports. */
-    private static void ports(NodeSettings settings, Address bound, List<String> warnings) {
-        List<Member> members = settings.cluster().members();
-        for (Member member : members) {
-            boolean isSelf = member.id().equals(settings.nodeId());
-            if (members.size() > 1 && isSelf && member.address().port() != bound.port()) {
-                warnings.add(
-                        "it listens on port " + bound.port() + ", but cluster.members tells the other nodes to use "
-                                + member.address() + ": they cannot reach it unless the port is mapped");
-            }
-        }
     }
 
     /**

@@ -48,7 +48,7 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public String cluster() {
-        return core.settings().cluster().name();
+        return core.cluster();
     }
 
     @Override

@@ -69,7 +69,7 @@ final class EmbeddedCluster implements LocalCluster {
             ids.add(String.valueOf((char) ('a' + i)));
         }
         for (int i = 0; i < nodes; i++) {
-            openers.add(NodeOpener.prepare(configOf(ids.get(i), ids, i), network));
+            openers.add(NodeOpener.prepare(configOf(ids.get(i), nodes, i), network));
         }
         List<BoundTransport> endpoints = new ArrayList<>();
         try {
@@ -114,7 +114,7 @@ final class EmbeddedCluster implements LocalCluster {
 
     /** Returns the settings with the addresses that were bound. */
     private NodeSettings withMembers(NodeSettings settings) {
-        return settings.with(settings.cluster().with(configured(settings.nodeId())));
+        return settings.with(settings.cluster().preset(configured(settings.nodeId())));
     }
 
     /** Returns the members that a node is configured with. A founder that has seen no change knows its cluster by them. */
@@ -127,19 +127,16 @@ final class EmbeddedCluster implements LocalCluster {
     }
 
     /** Returns the configuration of one node: its own id, port and directory, and everything else shared. */
-    private DynamoConfig configOf(String id, List<String> ids, int number) {
+    private DynamoConfig configOf(String id, int nodes, int number) {
         DynamoConfig own = config.with("node.id", id);
-        for (int i = 0; i < ids.size(); i++) {
-            own = own.with("cluster.members." + i + ".id", ids.get(i))
-                    .with("cluster.members." + i + ".host", "127.0.0.1")
-                    // A placeholder if the port is not known yet; the bound address replaces it.
-                    .with("cluster.members." + i + ".port", Math.max(i + 1, portOf(i)));
+        if (number < members.size() && isInProcess()) {
+            own = own.with("node.address", members.get(number).address());
         }
         String port = "transport." + transport() + ".port";
         String path = "storage." + config.get("storage.engine").orElse("memory") + ".path";
         own = isInProcess() || firstPort().isEmpty() ? own : own.with(port, portOf(number));
         return isInMemory()
-                ? withMemory(own, Math.max(ids.size(), number + 1))
+                ? withMemory(own, nodes)
                 : own.with(path, config.get(path).orElse("data") + "/" + id);
     }
 
@@ -217,8 +214,8 @@ final class EmbeddedCluster implements LocalCluster {
         if (running.containsKey(name)) {
             throw new IllegalStateException("node " + name + " is running; kill it first");
         }
-        List<String> ids = members.stream().map(Member::id).toList();
-        NodeOpener opener = NodeOpener.prepare(configOf(name, ids, ids.indexOf(name)), network);
+
+        NodeOpener opener = NodeOpener.prepare(configOf(name, members.size(), numberOf(name)), network);
         EmbeddedNode node = start(opener, opener.bind());
         awaitReady(node);
         return node;
@@ -265,7 +262,7 @@ final class EmbeddedCluster implements LocalCluster {
         int number = members.size();
         String id = String.valueOf((char) ('a' + number));
         // With seeds, another transport would be the default.
-        DynamoConfig own = configOf(id, List.of(), number).with("transport.type", transport());
+        DynamoConfig own = configOf(id, number + 1, number).with("transport.type", transport());
         int seeds = 0;
         for (EmbeddedNode node : running.values()) {
             Member seed = members.get(numberOf(node.id()));

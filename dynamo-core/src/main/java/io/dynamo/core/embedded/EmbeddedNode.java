@@ -53,7 +53,7 @@ public final class EmbeddedNode implements DynamoNode {
         this.release = release;
         NodeSettings.Cluster cluster = core.settings().cluster();
         ContextTokens tokens = new ContextTokens(
-                cluster.name(), cluster.secret(), core.settings().limits().contextBytesMax());
+                core.cluster(), cluster.secret(), core.settings().limits().contextBytesMax());
         this.stores = new Stores(
                 core.runtime(),
                 core.limit(),

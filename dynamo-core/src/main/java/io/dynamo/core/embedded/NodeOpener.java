@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +98,7 @@ final class NodeOpener {
         StorageProvider.Opener opener =
                 engine.map(found -> found.configure(read.storage().config())).orElse(null);
         Transport transport = transport(read, network, runtime, problems);
-        if (read.node().cluster().isShared()) {
+        if (sharesProcess || !read.node().cluster().seeds().isEmpty()) {
             refuseAmongSeveral(config, read, transport, sharesProcess, problems);
         }
         problems.addAll(read.storage().config().problems());
@@ -123,7 +124,7 @@ final class NodeOpener {
         }
         long recordBytesMax = read.node().limits().recordBytesMax();
         List<Address> seeds = read.node().cluster().seeds();
-        Address own = self(read.node()).address();
+        Address own = read.node().self().address();
         if (own.isLoopback() && !seeds.isEmpty() && seeds.stream().noneMatch(Address::isLoopback)) {
             problems.add("transport." + read.transport().name() + ".host = " + own.host()
                     + "; allowed with cluster.seeds on other machines: an address at which they reach this node");
@@ -155,7 +156,7 @@ final class NodeOpener {
         PluginSelection selection = read.transport();
         NodeSettings node = read.node();
         if (selection.name().equals(IN_PROCESS)) {
-            return network.transport(self(node).address(), runtime);
+            return network.transport(node.self().address(), runtime);
         }
         List<TransportProvider> all = Plugins.load(TransportProvider.class).toList();
         for (TransportProvider provider : all) {
@@ -170,13 +171,6 @@ final class NodeOpener {
                                 .toList())
                 + Plugins.ignored(TransportProvider.class));
         return null;
-    }
-
-    private static NodeSettings.Member self(NodeSettings node) {
-        return node.cluster().members().stream()
-                .filter(member -> member.id().equals(node.nodeId()))
-                .findFirst()
-                .orElse(node.cluster().members().get(0));
     }
 
     NodeSettings settings() {
@@ -222,7 +216,7 @@ final class NodeOpener {
             release(endpoint, null);
             throw e;
         }
-        ConfigWarnings.of(effective, endpoint.address(), engine.isInMemory())
+        ConfigWarnings.of(effective, engine.isInMemory())
                 .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
         try {
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
@@ -260,19 +254,19 @@ final class NodeOpener {
         if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {
             return "its storage did not answer";
         }
-        String problem = endpoint.transport().problem(seeds.get(0));
-        return "none of " + seeds + " (cluster.seeds) let it join" + (problem.isEmpty() ? "" : ", " + problem + ",");
+        String problem = seeds.stream()
+                .map(endpoint.transport()::problem)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+        return "none of " + seeds + " (cluster.seeds) let it join, nor did all of them start and found a cluster"
+                + (problem.isEmpty() ? "" : " (" + problem + ")");
     }
 
-    /** A node without other members is reached at the address that was bound, unless it names a port of its own. */
+    /** A node is reached at the address that was bound, unless it names a port of its own. */
     private static NodeSettings withBoundAddress(NodeSettings settings, Address bound) {
-        List<NodeSettings.Member> members = settings.cluster().members();
-        if (members.size() > 1 || members.get(0).address().port() != 0) {
-            return settings;
-        }
-        NodeSettings.Member self = members.get(0);
-        return settings.with(settings.cluster()
-                .with(List.of(new NodeSettings.Member(self.id(), bound, self.weight(), self.zone()))));
+        return settings.self().address().port() == 0
+                ? settings.with(settings.cluster().at(bound))
+                : settings;
     }
 
     private void release(BoundTransport endpoint, @Nullable StorageEngine engine) {

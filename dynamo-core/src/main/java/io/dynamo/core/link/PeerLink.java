@@ -116,6 +116,18 @@ public final class PeerLink implements Peer {
         return true;
     }
 
+    /** Tries the address at which another member reaches this one, unless there is a link. */
+    public void tryAt(Address other) {
+        if (!isLinked()) {
+            address = other;
+        }
+    }
+
+    /** Returns whether the member is linked at another address than the cluster state has. */
+    public boolean hasMoved() {
+        return isLinked() && !address.equals(stated);
+    }
+
     private Address announcedAddress(Handshake handshake) {
         Address announced = handshake.address();
         return announced == null ? address : announced;
@@ -191,6 +203,11 @@ public final class PeerLink implements Peer {
     /** Sends a notice even without a link, such as a handshake. */
     public void sendUnlinked(Message.Notice notice) {
         sendTo(address, Incarnation.NONE, 0, 0, notice);
+    }
+
+    /** Sends a notice to whichever node has an address. */
+    public void sendUnlinked(Address to, Message.Notice notice) {
+        sendTo(to, Incarnation.NONE, 0, 0, notice);
     }
 
     /** Rejects a request of a member that needs a new handshake. */

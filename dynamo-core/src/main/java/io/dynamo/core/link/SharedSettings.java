@@ -17,17 +17,12 @@ public final class SharedSettings {
 
     private static final List<String> SIZES = List.of("limits.key", "limits.value", "limits.record");
 
-    private static final String MEMBERS = "cluster.members.";
-
     private SharedSettings() {}
 
     public static List<Handshake.Setting> of(NodeSettings settings) {
         Map<String, String> agreed = new TreeMap<>();
         agreed.put("cluster.partitions", Integer.toString(settings.cluster().partitions()));
         agreed.put("ring.hash", Ring.HASH);
-        for (NodeSettings.Member member : settings.cluster().members()) {
-            agreed.put(MEMBERS + member.id(), "weight " + member.weight() + ", zone '" + member.zone() + "'");
-        }
         agreed.put("limits.key", Integer.toString(settings.limits().keyBytesMax()));
         agreed.put("limits.value", Integer.toString(settings.limits().valueBytesMax()));
         agreed.put("limits.record", Integer.toString(settings.limits().recordBytesMax()));
@@ -58,12 +53,7 @@ public final class SharedSettings {
     }
 
     /** Returns why two nodes cannot link by their settings; empty if they can. */
-    public static String difference(
-            NodeSettings settings, List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
-        String cluster = settings.cluster().name();
-        if (!handshake.cluster().equals(cluster)) {
-            return "cluster.name = " + cluster + " here, " + handshake.cluster() + " there";
-        }
+    public static String difference(List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
         if (handshake.protocol() != Handshake.PROTOCOL) {
             return "message version " + Handshake.PROTOCOL + " here, " + handshake.protocol()
                     + " there: update the older node";
@@ -72,23 +62,19 @@ public final class SharedSettings {
             // They were compared when the link was made, and a node keeps its settings until it stops.
             return "";
         }
-        boolean isFirstState = state.number() == 0 && handshake.clusterState() == 0;
-        List<String> differences =
-                isFirstState ? differences(here, handshake.settings()) : differences(here, handshake.settings(), state);
+        List<String> differences = differences(here, handshake.settings(), state);
         return differences.isEmpty() ? "" : "different configuration: " + String.join("; ", differences);
     }
 
     /**
-     * Returns the names and both values of settings that differ. The configured members count until the first change of
-     * the cluster, and N of a store until it was changed.
+     * Returns the names and both values of settings that differ. N of a store counts until it was changed.
      */
     public static List<String> differences(
             List<Handshake.Setting> here, List<Handshake.Setting> there, ClusterState state) {
         List<String> changed = state.latest().quorums().stream()
                 .map(quorum -> Quorums.settingOfN(quorum.store()))
                 .toList();
-        Predicate<Handshake.Setting> counts =
-                setting -> !setting.name().startsWith(MEMBERS) && !changed.contains(setting.name());
+        Predicate<Handshake.Setting> counts = setting -> !changed.contains(setting.name());
         return differences(
                 here.stream().filter(counts).toList(),
                 there.stream().filter(counts).toList());

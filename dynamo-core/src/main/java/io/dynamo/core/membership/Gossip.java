@@ -10,8 +10,10 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.Message;
+import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -65,7 +67,9 @@ final class Gossip {
                 .toList();
         if (!linked.isEmpty()) {
             PeerLink member = linked.get(random.nextInt(linked.size()));
-            member.send(new GossipMessage(directories.table().digest(), states.digest()));
+            Map<String, Address> moved = new TreeMap<>();
+            linked.stream().filter(PeerLink::hasMoved).forEach(link -> moved.put(link.id(), link.address()));
+            member.send(new GossipMessage(directories.table().digest(), states.digest(), moved));
             emitRound(member, false);
         }
     }
@@ -81,6 +85,12 @@ final class Gossip {
 
     /** Answers if the member's digests differ. */
     private void onDigests(PeerLink member, GossipMessage theirs) {
+        theirs.moved().forEach((id, address) -> {
+            PeerLink link = links.get(id);
+            if (link != null) {
+                link.tryAt(address);
+            }
+        });
         if (theirs.clusterState() != states.digest()) {
             states.sendTo(member);
             emitRound(member, true);

@@ -74,7 +74,7 @@ final class HandshakePolicy {
                             ? Verdict.refused("node " + settings.nodeId() + " knows an earlier cluster state: retrying")
                             : Verdict.fatal(ClusterState.removed(link.id())));
         }
-        String difference = SharedSettings.difference(settings, agreed, handshake, clusterState.get());
+        String difference = SharedSettings.difference(agreed, handshake, clusterState.get());
         try {
             if (!difference.isEmpty()) {
                 boolean isRecovering = directories.knowsAnother(link.id(), directory);

@@ -69,7 +69,7 @@ final class Heartbeats {
         // Read first: this node's progress in an earlier state must not count for this one.
         long stateNumber = states.number();
         return new Handshake(
-                services.settings().cluster().name(),
+                states.cluster(),
                 Handshake.PROTOCOL,
                 services.incarnations().directory(),
                 session,
@@ -81,7 +81,7 @@ final class Heartbeats {
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),
-                stateNumber == 0 ? null : states.ownAddress());
+                states.keepsAddresses() ? states.ownAddress() : null);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.dynamo.core.membership;
 import io.dynamo.api.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.change.NoticeFilter;
+import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.link.DetectorState;
 import io.dynamo.core.link.FailureDetector;
@@ -26,10 +27,12 @@ import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -176,6 +179,7 @@ public final class Membership {
         boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
             services.control().execute(gossip::round);
+            callSeeds();
         }
         long now = services.runtime().nanoTime();
         if (now - roundDueNanos > OVERSLEPT_NANOS) {
@@ -232,6 +236,11 @@ public final class Membership {
     /** Returns whether no member accepts this node and one reports that its id is in use by another process. */
     public boolean isTaken() {
         return dataLoss.isTaken();
+    }
+
+    /** Describes another cluster that has just called this node its member; empty if none has. */
+    public String calledByStranger() {
+        return states.calledByStranger();
     }
 
     /** Returns the routing table. */
@@ -306,6 +315,9 @@ public final class Membership {
         if (states.handle(envelope.from(), message) || link == null) {
             return;
         }
+        if (isOfAnotherCluster(link, message)) {
+            return;
+        }
         link.setPlacement(envelope.placement());
         if (message instanceof Handshake handshake) {
             onHandshake(link, handshake);
@@ -316,14 +328,46 @@ public final class Membership {
         }
     }
 
+    /** Refuses a node that has the id of a member, but belongs to another cluster. Nothing else that it says counts. */
+    private boolean isOfAnotherCluster(PeerLink link, Message message) {
+        Message sent = message instanceof HandshakeResponse response ? response.handshake() : message;
+        if (!(sent instanceof Handshake theirs) || theirs.cluster().equals(states.cluster())) {
+            return false;
+        }
+        String why = "node " + link + " of cluster " + ForeignText.shown(theirs.cluster())
+                + " has answered, but this is " + states.cluster();
+        if (message instanceof Handshake) {
+            link.answer(
+                    theirs,
+                    new HandshakeResponse(
+                            Verdict.refused(why), heartbeats.next(link, true), theirs.session(), theirs.number()));
+        } else if (!link.isLinked()) {
+            refuse(link, why);
+        }
+        return true;
+    }
+
+    /** Looks for missing members at the seeds, as they may have other addresses now. */
+    private void callSeeds() {
+        PeerLink self = Objects.requireNonNull(links.get(services.id()));
+        List<PeerLink> members =
+                links.values().stream().filter(link -> !link.isRemoved()).toList();
+        if (members.stream().allMatch(PeerLink::isLinked)) {
+            return;
+        }
+        for (Address seed : services.settings().cluster().seeds(all.transport())) {
+            if (members.stream().noneMatch(link -> seed.equals(link.isSelf() ? states.ownAddress() : link.address()))) {
+                self.sendUnlinked(seed, heartbeats.next(self, false));
+            }
+        }
+    }
+
     /**
      * Sends the cluster state to an unlinked or removed node that knows an earlier one. A node whose request was rejected asks for
      * it this way too.
      */
     private void sendStateIfBehind(PeerLink link, Handshake handshake) {
-        if ((link.isRemoved() || !handshake.state().isLinked())
-                && handshake.clusterState() < states.number()
-                && handshake.cluster().equals(services.settings().cluster().name())) {
+        if ((link.isRemoved() || !handshake.state().isLinked()) && handshake.clusterState() < states.number()) {
             states.sendTo(link);
         }
     }

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundTransport {
 
+    static final String ISOLATED = "it has no seeds and another address than its cluster knows, so it is taken for a"
+            + " copy and calls no member; if it has moved, set cluster.seeds";
+
     private final Transport transport;
     private final Address address;
+    private volatile boolean isIsolated;
     private volatile Transport.@Nullable Receiver receiver;
 
     public BoundTransport(Transport transport) {
@@ -31,12 +35,6 @@ public final class BoundTransport {
         }
 
         @Override
-        public String refusal(String node) {
-            Transport.Receiver ready = receiver;
-            return ready == null ? "" : ready.refusal(node);
-        }
-
-        @Override
         public Transport.Receiver from(String node) {
             return frame -> {
                 Transport.Receiver ready = receiver;
@@ -48,7 +46,38 @@ public final class BoundTransport {
     }
 
     void deliverTo(Transport.Receiver node) {
-        receiver = node;
+        receiver = isIsolated ? null : node;
+    }
+
+    /** Keeps the node that is about to start from all others. Clients are still served. */
+    void isolate() {
+        isIsolated = true;
+    }
+
+    /** Returns the transport for frames to other nodes. */
+    Transport toMembers() {
+        return isIsolated ? new Isolated() : transport;
+    }
+
+    private final class Isolated implements Transport {
+
+        @Override
+        public Address start(Receiver ignored) {
+            return address;
+        }
+
+        @Override
+        public boolean send(Address to, Frame frame) {
+            return false;
+        }
+
+        @Override
+        public String problem(Address to) {
+            return "this node is isolated: " + ISOLATED;
+        }
+
+        @Override
+        public void close() {}
     }
 
     /** Returns the address at which other nodes reach it. */

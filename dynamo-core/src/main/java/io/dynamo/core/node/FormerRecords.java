@@ -1,11 +1,8 @@
 package io.dynamo.core.node;
 
 import io.dynamo.api.NodeEvent.RecordChanged;
-import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
-import io.dynamo.core.replica.HintsFullException;
-import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -19,8 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes this node's records of the stores and partitions that it no longer owns. Reads one key of each store in a
- * partition, and checks the owners each time. A node that rejoins its cluster has accepted writes alone, and keeps each
- * as a hint for the owners. Confined to the lane.
+ * partition, and checks the owners each time. Confined to the lane.
  */
 final class FormerRecords implements Runnable {
 
@@ -31,9 +27,6 @@ final class FormerRecords implements Runnable {
     /** After all keys of the last possible partition: names of stores are shorter. */
     private static final byte[] LAST = {-1, -1, -1};
 
-    /** The maximum number of bytes that one slice turns into hints. */
-    private static final long HINTS_BYTES = 1 << 20;
-
     private final LaneServices services;
     private final LaneData data;
     private final OwnedPartitions owned;
@@ -43,7 +36,6 @@ final class FormerRecords implements Runnable {
     // Where to continue in the current partition; empty at its beginning.
     private byte[] next = {};
     private boolean hasFailed;
-    private long hintedBytes;
 
     /** Starts with the first of a lane's partitions; {@code done} runs when all deletions are committed. */
     FormerRecords(NodeLane lane, List<Integer> partitions, Runnable done) {
@@ -58,12 +50,12 @@ final class FormerRecords implements Runnable {
     @Override
     public void run() {
         try {
-            hintedBytes = 0;
-            for (int looked = 0; looked < SLICE && hintedBytes < HINTS_BYTES && at < partitions.size(); looked++) {
+
+            for (int looked = 0; looked < SLICE && at < partitions.size(); looked++) {
                 look(partitions.get(at));
             }
             data.replica().whenCommitted(this::committed);
-        } catch (StorageException | HintsFullException e) {
+        } catch (StorageException e) {
             LOG.warn("cannot delete the records of former partitions, retrying in 1 s: {}", e.getMessage());
             services.lane().schedule(RETRY_NANOS, this);
         }
@@ -93,24 +85,10 @@ final class FormerRecords implements Runnable {
         byte[] range = StoredKey.storeRange(key.store(), partition);
         byte[] end = StoredKey.endOf(range);
         if (!data.replica().owns(key)) {
-            if (StoredClusterState.isReturning(services.node().meta())) {
-                handOver(key, record.getValue());
-                end = StoredKey.after(key.bytes());
-            }
             delete(partition, range, end);
             emitDeleted(key.bytes(), end);
         }
         next = end;
-    }
-
-    private void handOver(StoredKey key, byte[] record) {
-        hintedBytes += record.length;
-        data.handoffs()
-                .store(
-                        key,
-                        RecordCodec.decode(key, record).set(),
-                        services.owners().ids(key),
-                        services.runtime().wallMillis());
     }
 
     private Map.@Nullable Entry<byte[], byte[]> first(byte[] from, byte @Nullable [] to) {

@@ -25,24 +25,12 @@ final class FrameReceiver implements Transport.Receiver {
     private final String id;
     private final Predicate<String> isPeer;
     private final Consumer<Envelope> next;
-    // The node that asked to join last. It may connect, and learn why it cannot join.
-    private volatile String joining = "";
 
     /** {@code isPeer} returns whether a node id is that of another member. */
     FrameReceiver(String id, Predicate<String> isPeer, Consumer<Envelope> next) {
         this.id = id;
         this.isPeer = isPeer;
         this.next = next;
-    }
-
-    @Override
-    public String refusal(String node) {
-        if (isPeer.test(node) || node.equals(joining)) {
-            return "";
-        }
-        return node.equals(id)
-                ? "it uses the id of this node: give each node its own node.id"
-                : "it is not a member of this cluster: let it join with cluster.seeds, or correct its node.id";
     }
 
     @Override
@@ -78,11 +66,8 @@ final class FrameReceiver implements Transport.Receiver {
     }
 
     private void receive(Envelope envelope) {
-        if (envelope.message() instanceof JoinRequest) {
-            joining = envelope.from();
-            next.accept(envelope);
-        } else if (envelope.message() instanceof ClusterStateMessage) {
-            // Signed, if it matters: a node without its disk does not know the members of its cluster.
+        if (envelope.message() instanceof JoinRequest || envelope.message() instanceof ClusterStateMessage) {
+            // Both prove that their sender knows the secret. An old backup may know none of the present members.
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
             LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.shown(envelope.from()));

@@ -113,7 +113,7 @@ public final class NodeCore {
                         .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
                 .thenApply(incarnations -> {
                     NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);
-                    NodeCore node = new NodeCore(services, endpoint.transport(), host);
+                    NodeCore node = new NodeCore(services, endpoint.toMembers(), host);
                     endpoint.deliverTo(node.receiver);
                     node.begin();
                     return node;
@@ -396,6 +396,11 @@ public final class NodeCore {
     /** Returns the id of this node, as configured. */
     public String id() {
         return services.id();
+    }
+
+    /** Returns the name of the cluster with its id. */
+    public String cluster() {
+        return membership.state().fullName(settings().cluster().name());
     }
 
     /** Returns the number of partitions of the ring: Q (Dynamo §6.2). */

@@ -100,6 +100,9 @@ final class NodeHealth {
         List<String> missing = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         Optional.of(damage.problem()).filter(problem -> !problem.isEmpty()).ifPresent(reasons::add);
+        Optional.of(membership.calledByStranger())
+                .filter(call -> !call.isEmpty())
+                .ifPresent(reasons::add);
         for (Peer peer : membership.peers()) {
             if (!peer.isLinked()) {
                 missing.add(peer.id());

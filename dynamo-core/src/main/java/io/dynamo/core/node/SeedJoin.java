@@ -6,29 +6,59 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.WriteBatch;
+import java.util.BitSet;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Lets a new node join the cluster of its seeds, before it starts. */
+/** Gives a node its cluster before it starts: the stored one, that of its seeds, or a new one (ADR 0043). */
 final class SeedJoin {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SeedJoin.class);
 
     private SeedJoin() {}
 
-    /** Lets the node join the cluster of its seeds, unless it has done so before. */
-    static CompletableFuture<Void> join(
+    /** Completes when the data directory has a cluster that the node may serve. */
+    static CompletableFuture<?> join(
             NodeSettings settings, NodeRuntime runtime, MetaStore meta, BoundTransport endpoint, byte[] directory) {
-        if (settings.cluster().seeds().isEmpty() || meta.contains(MetaKey.CLUSTER_STATE)) {
+        if (settings.cluster().isPreset()) {
             return CompletableFuture.completedFuture(null);
         }
-        Joining joining = new Joining(runtime, settings, endpoint.transport(), endpoint.address(), directory);
-        endpoint.deliverTo(joining);
-        return joining.start().thenCompose(state -> {
+        Joining joining = new Joining(runtime, settings, endpoint.transport(), directory);
+        if (!meta.contains(MetaKey.CLUSTER_STATE) && !meta.contains(MetaKey.INCARNATION)) {
+            endpoint.deliverTo(joining);
+            return joining.start().thenCompose(state -> meta.sync(admitted(state, settings, directory)));
+        }
+        ClusterState state = StoredClusterState.read(meta, settings);
+        if (state.currentIds().size() == 1) {
+            endpoint.deliverTo(joining);
+            return joining.confirm(state);
+        }
+        Member self = state.member(settings.nodeId());
+        if (settings.cluster().seeds().isEmpty()
+                && self != null
+                && !self.address().equals(settings.self().address())) {
+            LOG.warn("node {}: {}", settings.nodeId(), BoundTransport.ISOLATED);
+            endpoint.isolate();
+        }
+        return CompletableFuture.completedFuture(null);
+    }
 
-            // Both in one batch: the node must never pass for an owner that has its data.
-            WriteBatch batch = RecoveryState.putUnknown(
-                    StoredClusterState.put(state), state.ownedBy(settings.nodeId(), settings::replicasMax));
-            return meta.sync(batch);
-        });
+    /** Stores the state and what the node lacks in one batch: it must never pass for an owner that has its data. */
+    private static WriteBatch admitted(ClusterState state, NodeSettings settings, byte[] directory) {
+        WriteBatch batch = StoredClusterState.put(state);
+        if (state.members().size() == 1) {
+            return batch;
+        }
+        Member self = Objects.requireNonNull(state.member(settings.nodeId()));
+        boolean isFounder = state.number() == 0 && self.directory() == Incarnation.tagOf(directory);
+        return RecoveryState.putUnknown(
+                batch, isFounder ? new BitSet() : state.ownedBy(settings.nodeId(), settings::replicasMax));
     }
 }

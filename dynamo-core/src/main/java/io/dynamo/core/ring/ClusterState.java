@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -45,7 +46,7 @@ public final class ClusterState {
     /** More states than a cluster ever goes through by votes. */
     private static final long NUMBERS_PER_ERA = 1_000_000_000;
 
-    private final int origin;
+    private final long id;
     private final ConfiguredN configuredN;
     private final long number;
     private final Phase phase;
@@ -116,14 +117,14 @@ public final class ClusterState {
     }
 
     ClusterState(
-            int origin,
+            long id,
             ConfiguredN configuredN,
             long number,
             Phase phase,
             List<Member> members,
             Placement owners,
             @Nullable Placement next) {
-        this.origin = origin;
+        this.id = id;
         this.configuredN = configuredN;
         this.number = number;
         this.phase = phase;
@@ -137,16 +138,21 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Creates state 0 from the configured members, Q and default N. All nodes of a cluster create the same one. */
+    /** Creates state 0 of a preset cluster from its members, Q and default N. All its nodes create the same one. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
+        return founded(0, members, partitions, n);
+    }
+
+    /** Creates state 0 of a cluster with a random id. */
+    public static ClusterState founded(long id, List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
         return new ClusterState(
-                0, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+                id, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 
     /** Returns the same state, whose successors also move few copies of stores with their own N. That is not encoded. */
     public ClusterState withStores(Map<String, Integer> nByStore) {
-        return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
+        return new ClusterState(id, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
     }
 
     /** Returns the number of this state, which is higher than those of all earlier ones. */
@@ -408,18 +414,14 @@ public final class ClusterState {
         return next == null ? owners : next;
     }
 
-    /**
-     * Returns whether another state may belong to the same cluster. Clusters may share a name, and are distinguished by
-     * their members before their first change.
-     */
-    public boolean isRelated(ClusterState other) {
-        return owners.partitions() == other.owners.partitions()
-                && (origin == 0 || other.origin == 0 || origin == other.origin);
+    /** Returns the random id that the cluster drew when it was founded; 0 if it is preset. */
+    public long id() {
+        return id;
     }
 
-    /** Returns a digest of the first members and their addresses; 0 before the first change. */
-    int origin() {
-        return origin;
+    /** Returns the cluster's name with its id, such as {@code shop/5f0c…}, which no other cluster has. */
+    public String fullName(String name) {
+        return id == 0 ? name : name + '/' + HexFormat.of().toHexDigits(id);
     }
 
     /** Returns the default N of state 0. */
@@ -429,24 +431,7 @@ public final class ClusterState {
 
     private ClusterState with(
             long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement then) {
-        return new ClusterState(
-                origin == 0 ? origin(members) : origin, configuredN, newNumber, newPhase, all, current, then);
-    }
-
-    private static int origin(List<Member> first) {
-        Stream<String> names = first.stream().map(member -> member.id() + '@' + member.address());
-        return names.toList().hashCode();
-    }
-
-    /** Returns whether members have changed, and a node was the only one before: all others have joined. */
-    public boolean beganWith(String id) {
-        return number > 0
-                && members.stream()
-                        .filter(member ->
-                                member.directory() == 0 && !member.address().equals(NOWHERE))
-                        .map(Member::id)
-                        .toList()
-                        .equals(List.of(id));
+        return new ClusterState(id, configuredN, newNumber, newPhase, all, current, then);
     }
 
     private boolean isOwner(Member member) {

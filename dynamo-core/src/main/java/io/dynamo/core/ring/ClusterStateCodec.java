@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
 public final class ClusterStateCodec {
 
-    private static final byte FORMAT = 5;
+    private static final byte FORMAT = 6;
     // The index in these lists is the number on disk: append, never reorder.
     private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.COPYING, Phase.SWITCHING);
     private static final List<Standing> STANDINGS = List.of(Standing.JOINED, Standing.LEAVING, Standing.REMOVED);
@@ -48,7 +48,7 @@ public final class ClusterStateCodec {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeByte(FORMAT);
-            out.writeInt(state.origin());
+            out.writeLong(state.id());
             out.writeInt(state.firstN());
             out.writeLong(state.number());
             out.writeByte(PHASES.indexOf(state.phase()));
@@ -110,7 +110,7 @@ public final class ClusterStateCodec {
                     != checksum(bytes, end)) {
                 throw new IllegalArgumentException("wrong checksum");
             }
-            int origin = in.readInt();
+            long id = in.readLong();
             int n = atMost(in.readInt(), Integer.MAX_VALUE);
             long number = in.readLong();
             Phase phase = PHASES.get(in.readByte());
@@ -130,7 +130,7 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("no owners");
             }
             Placement next = read(in, members, partitions);
-            return new ClusterState(origin, new ConfiguredN(n), number, phase, members, owners, next);
+            return new ClusterState(id, new ConfiguredN(n), number, phase, members, owners, next);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }

@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.spi.Address;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The messages with which members find, watch and change each other (Dynamo §4.8). */
@@ -13,6 +14,7 @@ public final class MembershipProtocol {
     /**
      * Introduces a node to a peer, and repeats as its heartbeat.
      *
+     * @param cluster the name of the sender's cluster, with its id
      * @param directory the identity of the sender's data directory
      * @param session the sender's incarnation
      * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
@@ -24,7 +26,7 @@ public final class MembershipProtocol {
      *     writes of a returned member to hand off, or no link to the receiver yet
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param wallMillis the time on the sender's wall clock
-     * @param address the address at which others reach the sender; null while only the configuration knows the members
+     * @param address the address at which others reach the sender; null in state 0 of a preset cluster
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Handshake(
@@ -44,7 +46,7 @@ public final class MembershipProtocol {
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 11;
+        public static final int PROTOCOL = 12;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -177,8 +179,9 @@ public final class MembershipProtocol {
      *
      * @param table the digest of what the sender knows about the data directories of all members
      * @param clusterState the digest of the latest cluster state that the sender knows
+     * @param moved the members that the sender reaches at another address than that state has
      */
-    public record GossipMessage(long table, long clusterState) implements Message.Notice {}
+    public record GossipMessage(long table, long clusterState, Map<String, Address> moved) implements Message.Notice {}
 
     /**
      * Carries what the sender knows about the data directories of all members.
@@ -220,6 +223,15 @@ public final class MembershipProtocol {
             int directory,
             byte[] proof)
             implements Message.Notice {}
+
+    /**
+     * Tells a seed that the sender has no cluster. A seed that has none either answers with the same message about
+     * itself.
+     *
+     * @param seeds the sender's seeds, sorted
+     * @param asked the address at which the seed was asked
+     */
+    public record SeedProbe(JoinRequest node, String seeds, String asked, boolean isAnswer) implements Message.Notice {}
 
     /**
      * Asks a voter for the successor of a cluster state.

@@ -12,7 +12,8 @@ public sealed interface Message {
                     MembershipProtocol.ClusterStateMessage,
                     MembershipProtocol.Ballot,
                     MembershipProtocol.BallotResponse,
-                    MembershipProtocol.JoinRequest {}
+                    MembershipProtocol.JoinRequest,
+                    MembershipProtocol.SeedProbe {}
 
     /** A message that the lane of one partition serves. Its id and its timeout are in the {@link Envelope}. */
     sealed interface Request extends Message {}

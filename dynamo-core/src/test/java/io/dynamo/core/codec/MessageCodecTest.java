@@ -32,6 +32,7 @@ import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
+import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -182,7 +183,13 @@ class MessageCodecTest {
                         "z",
                         List.of(new Handshake.Setting("quorum.n", "3")),
                         -7,
-                        new byte[] {1, 2}));
+                        new byte[] {1, 2}),
+                new SeedProbe(
+                        new JoinRequest("shop", new Address("host", 7101), 1, "", List.of(), 7, new byte[] {1}),
+                        "[host:7101]",
+                        "host:7101",
+                        true),
+                new GossipMessage(1, 2, Map.of("b", new Address("host", 7102))));
     }
 
     private static List<Message> ofRepeatedWrites() {
@@ -200,7 +207,7 @@ class MessageCodecTest {
 
     private static List<Message> ofThoseWhoTellOfOthers() {
         return List.of(
-                new GossipMessage(0x6162_6364_6566_6768L, 0x7172_7374_7576_7778L),
+                new GossipMessage(0x6162_6364_6566_6768L, 0x7172_7374_7576_7778L, Map.of()),
                 new DirectoryTableMessage(new byte[] {1, 2, 3}, false),
                 new DirectoryTableMessage(new byte[] {1, 2, 3}, true),
                 new Handshake(

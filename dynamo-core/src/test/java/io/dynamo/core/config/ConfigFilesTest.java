@@ -40,24 +40,13 @@ final class ConfigFilesTest {
         Path file = write("dynamo.conf", """
             dynamo.cluster {
               seeds = ["127.0.0.1:7101", "127.0.0.1:7102"]
-              members = [
-                { id = a, port = 7101 }
-                { id = b, port = 7102 }
-              ]
             }
             """);
 
         Map<String, Setting> settings = ConfigFiles.parse(file);
 
-        assertThat(settings.keySet())
-                .containsExactly(
-                        "cluster.seeds.0",
-                        "cluster.seeds.1",
-                        "cluster.members.0.id",
-                        "cluster.members.0.port",
-                        "cluster.members.1.id",
-                        "cluster.members.1.port");
-        assertThat(settings.get("cluster.members.1.id")).isEqualTo(new Setting("b", file + ": 5"));
+        assertThat(settings.keySet()).containsExactly("cluster.seeds.0", "cluster.seeds.1");
+        assertThat(settings.get("cluster.seeds.1")).isEqualTo(new Setting("127.0.0.1:7102", file + ": 2"));
     }
 
     @Test

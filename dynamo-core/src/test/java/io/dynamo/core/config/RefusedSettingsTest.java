@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the message for each kind of wrong setting: file, line, value and allowed values. */
 final class RefusedSettingsTest {
 
-    private static final String THREE =
-            "node.id = a, cluster.members = [{ id = a, port = 1 }, { id = b, port = 2 }, { id = c, port = 3 }]";
+    private static final String THREE = "node.id = a, cluster.seeds = [\"a:1\", \"b:2\", \"c:3\"]";
 
     @TempDir
     Path directory;

@@ -27,11 +27,7 @@ final class SettingsReaderTest {
 
     private static final String THREE = """
         node.id = b
-        cluster.members = [
-          { id = a, host = h1, port = 7101 }
-          { id = b, host = h2, port = 7102, weight = 2, zone = z }
-          { id = c, host = h3, port = 7103 }
-        ]
+        cluster.seeds = ["h1:7101", "h2:7102", "h3:7103"]
         """;
 
     @TempDir
@@ -87,15 +83,10 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_threeMembers_areInOrderAndTheQuorumIsThreeTwoTwo() throws IOException {
+    void read_threeSeeds_theQuorumIsThreeTwoTwo() throws IOException {
         NodeSettings node = parse(THREE).require(List.of());
 
         assertThat(node.nodeId()).isEqualTo("b");
-        assertThat(node.cluster().members())
-                .containsExactly(
-                        new Member("a", new Address("h1", 7101), 1, ""),
-                        new Member("b", new Address("h2", 7102), 2, "z"),
-                        new Member("c", new Address("h3", 7103), 1, ""));
         assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, 0, 0, 0));
     }
 
@@ -249,15 +240,11 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_seeds_withoutAPort_orBesideMembers_areRefused() throws IOException {
+    void read_seedWithoutAPort_isRefused() throws IOException {
         assertThat(parse("node.id = d, cluster.seeds = [h]").problems())
                 .singleElement()
                 .asString()
                 .contains("cluster.seeds.0 = h", "HOST:PORT");
-        assertThat(parse("node.zone = z, cluster { seeds = [\"h:1\"], members = [{ id = a }] }")
-                        .problems())
-                .anyMatch(problem -> problem.contains("either seeds or cluster.members"))
-                .anyMatch(problem -> problem.contains("node.zone = z") && problem.contains("only without"));
     }
 
     @Test
@@ -272,18 +259,22 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void read_membersGivenInAnyOrder_areOrderedByTheirNumbers() {
+    void read_seedsGivenInAnyOrder_areOrderedByTheirNumbers() {
         DynamoConfig config = DynamoConfig.of(Map.of("node.id", "m0"));
         for (int i = 11; i >= 0; i--) {
-            config = config.with("cluster.members." + i + ".id", "m" + i)
-                    .with("cluster.members." + i + ".port", 7101 + i);
+            config = config.with("cluster.seeds." + i, "h:" + (7101 + i));
         }
 
         NodeSettings node = SettingsReader.read(config).require(List.of());
 
-        assertThat(node.cluster().members())
-                .extracting(Member::id)
-                .containsExactly("m0", "m1", "m2", "m3", "m4", "m5", "m6", "m7", "m8", "m9", "m10", "m11");
+        assertThat(node.cluster().seeds()).hasSize(12).extracting(Address::port).isSorted();
+    }
+
+    @Test
+    void read_nodeAddress_replacesThatOfTheTransport() throws IOException {
+        LoadedConfig read = parse("node.address = \"outside:9\", transport { type = grpc, grpc.port = 7101 }");
+
+        assertThat(read.node().self().address()).isEqualTo(new Address("outside", 9));
     }
 
     @Test

@@ -32,9 +32,7 @@ class FrameReceiverTest {
     }
 
     @Test
-    void frameOfANonMember_getsARefusal() {
-        assertThat(receiver.refusal("b")).isEmpty();
-        assertThat(receiver.refusal("shop-client")).contains("not a member", "cluster.seeds");
+    void frameOfANonMember_isDropped() {
         receiver.receive(new MessageFrame(new Envelope("shop-client", 1, 2, 0, 7, 1_000_000, GET)));
         assertThat(received).isEmpty();
     }

@@ -120,7 +120,7 @@ class ClusterStateTest {
     void stateOfAnotherFormat_isRefusedByName() {
         byte[] bytes = ClusterStateCodec.encode(THREE);
         bytes[0] = 4;
-        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 5");
+        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 6");
     }
 
     @Test
@@ -188,18 +188,6 @@ class ClusterStateTest {
         assertThatThrownBy(switching::abort)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("too late");
-    }
-
-    @Test
-    void beganWith_isTheSoleFounder_evenAtANewAddress() {
-        ClusterState one = ClusterState.first(List.of(member("a")), 16, 3);
-        ClusterState two = one.join(new Member("b", new Address("b", 1), 1, "", Standing.JOINED, 7));
-        assertThat(two.moved("a", new Address("other", 1)).beganWith("a")).isTrue();
-        assertThat(two.beganWith("b")).isFalse();
-        assertThat(one.beganWith("a"))
-                .as("others may have begun with a as well")
-                .isFalse();
-        assertThat(THREE.leave("c").beganWith("a")).isFalse();
     }
 
     /** It may have died for good, and no phase ends while a member is silent. */

@@ -72,7 +72,9 @@ public final class RemoteServices {
     /** Returns the node, if it is open and belongs to the cluster that a request names. */
     ClientService node(String cluster) {
         ClientService open = node();
-        if (!cluster.isEmpty() && !cluster.equals(open.cluster())) {
+        if (!cluster.isEmpty()
+                && !cluster.equals(open.cluster())
+                && !open.cluster().startsWith(cluster + "/")) {
             throw new OtherClusterException(cluster, open.cluster());
         }
         return open;

@@ -2,7 +2,6 @@ package io.dynamo.transport.grpc;
 
 import io.dynamo.client.GrpcProviders;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.Transport.Receiver;
 import io.dynamo.spi.TransportProvider.Identity;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -41,7 +40,6 @@ final class Dialer {
     private final EventLoops loops;
     private final Credentials credentials;
     private final Executor names;
-    private final Receiver receiver;
 
     Dialer(
             GrpcSettings settings,
@@ -49,15 +47,13 @@ final class Dialer {
             int protocol,
             EventLoops loops,
             Credentials credentials,
-            Executor names,
-            Receiver receiver) {
+            Executor names) {
         this.settings = settings;
         this.identity = identity;
         this.protocol = protocol;
         this.loops = loops;
         this.credentials = credentials;
         this.names = names;
-        this.receiver = receiver;
         GrpcProviders.register();
     }
 
@@ -98,8 +94,7 @@ final class Dialer {
         if (refusal == null && settings.tls().enabled()) {
             refusal = PeerCertificate.refusal(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION), node);
         }
-        String ofStranger = refusal == null ? receiver.refusal(node) : refusal;
-        return ofStranger.isEmpty() ? null : ofStranger;
+        return refusal;
     }
 
     Identity identity() {

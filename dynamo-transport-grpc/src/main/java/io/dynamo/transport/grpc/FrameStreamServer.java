@@ -61,12 +61,6 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
         return refusal;
     }
 
-    /** Returns why the core does not accept frames of a node, or null if it does. */
-    private @Nullable String ofStranger(String node) {
-        String refusal = receiver.refusal(node);
-        return refusal.isEmpty() ? null : refusal;
-    }
-
     private void refuse(ServerCall<FrameBatch, Accepted> call, String node, String refusal) {
         String text = "node " + identity.node() + " refuses node " + FrameStreamService.shown(node) + ": " + refusal;
         String host = hostOf(call);
@@ -109,14 +103,6 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
                     return;
                 }
                 frames.receive(Frame.of(frame));
-            }
-            // Asked after the frames, and not only once. The core takes one kind of frame from a stranger, the request
-            // to
-            // join, and then lets it stay. And a node may learn its members after it has accepted this stream.
-            String stranger = ended ? null : ofStranger(node);
-            if (stranger != null) {
-                ended = true;
-                refuse(call, node, stranger);
             }
         }
 

@@ -17,7 +17,9 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +85,7 @@ final class GrpcEndpoint {
     private final HealthStatusManager health = new HealthStatusManager();
     private final RemoteServices clients;
     private final Dialer dialer;
+    private final SeedNames seedNames;
     private final Server server;
     private final ConcurrentHashMap<Address, Peer> peers = new ConcurrentHashMap<>();
     private volatile boolean closed;
@@ -96,7 +99,8 @@ final class GrpcEndpoint {
         clients = new RemoteServices(settings.tls().admins(), loops.clientTimer());
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
-        dialer = new Dialer(settings, identity, protocol, loops, credentials, slow, receiver);
+        seedNames = new SeedNames(slow, InetAddress::getAllByName);
+        dialer = new Dialer(settings, identity, protocol, loops, credentials, slow);
         server = server();
     }
 
@@ -242,5 +246,9 @@ final class GrpcEndpoint {
         if (logger.getLevel() == null) {
             logger.setLevel(level);
         }
+    }
+
+    List<Address> resolve(Address seed) {
+        return seedNames.resolve(seed);
     }
 }

@@ -5,6 +5,7 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider.Identity;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,12 @@ final class GrpcTransport implements Transport {
     public boolean isRefusedBy(Address to) {
         GrpcEndpoint open = endpoint;
         return open != null && open.isRefusedBy(to);
+    }
+
+    @Override
+    public List<Address> resolve(Address seed) {
+        GrpcEndpoint open = endpoint;
+        return open == null ? List.of(seed) : open.resolve(seed);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,34 +125,26 @@ class GrpcTlsIT {
         Path withClient = Certificates.trust(folder.resolve("with-client.pem"), a, b, client);
         int port = FreePorts.inARow(1);
         DynamoConfig config = DynamoConfig.of(Map.of(
-                        "node.id",
-                        "b",
-                        "cluster.name",
-                        "red",
-                        "cluster.ready-timeout",
-                        "1ms",
-                        "transport.type",
-                        "grpc",
-                        "transport.grpc.port",
-                        "" + port,
-                        "transport.grpc.tls.cert",
-                        b.cert().toString(),
-                        "transport.grpc.tls.key",
-                        b.key().toString(),
-                        "transport.grpc.tls.trust",
-                        withClient.toString()))
-                .with("cluster.members.0.id", "a")
-                .with("cluster.members.0.port", 1)
-                .with("cluster.members.1.id", "b")
-                .with("cluster.members.1.port", port)
-                .with("quorum.n", 2);
+                "node.id",
+                "b",
+                "cluster.name",
+                "red",
+                "cluster.ready-timeout",
+                "1ms",
+                "transport.type",
+                "grpc",
+                "transport.grpc.port",
+                "" + port,
+                "transport.grpc.tls.cert",
+                b.cert().toString(),
+                "transport.grpc.tls.key",
+                b.key().toString(),
+                "transport.grpc.tls.trust",
+                withClient.toString()));
         Address to = new Address("127.0.0.1", port);
         try (DynamoNode node = DynamoNode.open(config)) {
             assertThat(node.id()).isEqualTo("b");
-            assertThat(whyRefused("shop-client", client, to))
-                    .contains("node b refuses node shop-client: it is not a member of this cluster");
             assertThat(whyRefused("a", client, to)).contains("its certificate names [shop-client] and not the node");
-            assertThat(whyRefused("b", b, to)).contains("it uses the id of this node");
         }
     }
 
@@ -159,8 +153,8 @@ class GrpcTlsIT {
         Certificates client = Certificates.make(folder, "joiner", "joiner");
         Path both = Certificates.trust(folder.resolve("with-joiner.pem"), a, client);
         int port = FreePorts.inARow(1);
-        DynamoConfig member = withTls("a", a, both).with("transport.grpc.port", port);
-        DynamoConfig joiner = withTls("joiner", client, both)
+        DynamoConfig member = withTls(DynamoConfig.empty(), "a", a, both).with("transport.grpc.port", port);
+        DynamoConfig joiner = withTls(DynamoConfig.empty(), "joiner", client, both)
                 .with("transport.grpc.port", 0)
                 .with("cluster.seeds.0", "127.0.0.1:" + port);
 
@@ -168,7 +162,8 @@ class GrpcTlsIT {
             assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("set the same cluster.secret");
             assertThat(node.view().members()).hasSize(1);
         }
-        try (DynamoNode node = DynamoNode.open(member.with("cluster.secret", "known to members"))) {
+        try (LocalCluster one = DynamoNode.local(1, member.with("cluster.secret", "known to members"))) {
+            DynamoNode node = one.node("a");
             assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("it has another cluster.secret");
             try (DynamoNode joined = DynamoNode.open(joiner.with("cluster.secret", "known to members"))) {
                 assertThat(node.view().members()).hasSize(2);
@@ -177,9 +172,8 @@ class GrpcTlsIT {
         }
     }
 
-    private static DynamoConfig withTls(String node, Certificates own, Path trusted) {
-        return DynamoConfig.empty()
-                .with("node.id", node)
+    private static DynamoConfig withTls(DynamoConfig config, String node, Certificates own, Path trusted) {
+        return config.with("node.id", node)
                 .with("transport.type", "grpc")
                 .with("transport.grpc.tls.cert", own.cert().toString())
                 .with("transport.grpc.tls.key", own.key().toString())
@@ -189,38 +183,24 @@ class GrpcTlsIT {
     @Test
     void health_reportsAPeersUntrustedCertificate() throws Exception {
         int port = FreePorts.inARow(2);
-        DynamoConfig config = DynamoConfig.of(Map.of(
-                        "node.id",
-                        "b",
-                        "cluster.name",
-                        "red",
-                        "cluster.ready-timeout",
-                        "1ms",
-                        "transport.type",
-                        "grpc",
-                        "transport.grpc.port",
-                        "" + port,
-                        "transport.grpc.tls.cert",
-                        b.cert().toString(),
-                        "transport.grpc.tls.key",
-                        b.key().toString(),
-                        "transport.grpc.tls.trust",
-                        trust.toString()))
-                .with("cluster.members.0.id", "a")
-                .with("cluster.members.0.port", port + 1)
-                .with("cluster.members.1.id", "b")
-                .with("cluster.members.1.port", port)
-                .with("quorum.n", 2);
-        try (GrpcTransport peer = open("a", stranger, trust, "port", "" + (port + 1))) {
+        DynamoConfig seeds = DynamoConfig.empty()
+                .with("cluster.name", "red")
+                .with("cluster.secret", "known to members")
+                .with("cluster.seeds.0", "127.0.0.1:" + port)
+                .with("cluster.seeds.1", "127.0.0.1:" + (port + 1));
+        CompletableFuture<DynamoNode> first = CompletableFuture.supplyAsync(
+                () -> DynamoNode.open(withTls(seeds, "a", a, trust).with("transport.grpc.port", port)));
+        try (DynamoNode node = DynamoNode.open(withTls(seeds, "b", b, trust).with("transport.grpc.port", port + 1));
+                GrpcTransport peer = open("a", stranger, trust, "port", "" + port)) {
+            first.join().close();
             peer.start(frame -> {});
-            try (DynamoNode node = DynamoNode.open(config)) {
-                Awaitility.await()
-                        .atMost(Duration.ofSeconds(15))
-                        .untilAsserted(() -> assertThat(node.health().problem())
-                                .contains("no connection to 127.0.0.1:" + (port + 1))
-                                .contains("certification path")
-                                .doesNotContain("no answer to the handshake"));
-            }
+
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(15))
+                    .untilAsserted(() -> assertThat(node.health().problem())
+                            .contains("no connection to 127.0.0.1:" + port)
+                            .contains("certification path")
+                            .doesNotContain("no answer to the handshake"));
         }
     }
 
@@ -258,26 +238,6 @@ class GrpcTlsIT {
                 return !senders.isEmpty();
             });
             assertThat(senders).containsOnly("a");
-        }
-    }
-
-    @Test
-    void nonMemberServer_getsNoFrames() throws Exception {
-        Transport.Receiver members = new Transport.Receiver() {
-            @Override
-            public void receive(Frame frame) {}
-
-            @Override
-            public String refusal(String node) {
-                return node.equals("c") ? "" : "no member";
-            }
-        };
-        try (GrpcTransport caller = open("a", a, trust);
-                GrpcTransport server = open("b", b, trust)) {
-            Traffic traffic = new Traffic();
-            caller.start(members);
-            Address to = server.start(traffic);
-            traffic.neverArrivesFrom(caller, to, () -> caller.problem(to).contains("no member"));
         }
     }
 

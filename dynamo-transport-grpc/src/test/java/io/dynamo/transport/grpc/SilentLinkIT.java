@@ -87,11 +87,14 @@ class SilentLinkIT {
         int port = FreePorts.inARow(1);
         try (SilentProxy between = new SilentProxy(port);
                 DynamoNode node = DynamoNode.open(DynamoConfig.of(Map.of(
-                        "node.id", "a",
-                        "transport.type", "grpc",
-                        "transport.grpc.port", "" + port,
-                        "cluster.members.0.id", "a",
-                        "cluster.members.0.port", "" + between.port())));
+                        "node.id",
+                        "a",
+                        "transport.type",
+                        "grpc",
+                        "transport.grpc.port",
+                        "" + port,
+                        "node.address",
+                        "127.0.0.1:" + between.port())));
                 DynamoClient client = DynamoClient.connect("127.0.0.1:" + between.port())) {
             assertThat(node.health().ready()).isTrue();
             Store<String> store = client.store("s", Codec.utf8(), Reconciler.siblings());

@@ -8,8 +8,6 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
-import io.dynamo.spi.Address;
-import io.dynamo.spi.Frame;
 import io.dynamo.spi.TransportProvider.Identity;
 import io.dynamo.testkit.FreePorts;
 import io.dynamo.transport.grpc.proto.PipeGrpc;
@@ -168,32 +166,12 @@ class StrangersIT {
         String name = "x\nERROR the disk is on fire\u2028\u0085" + "y".repeat(2_000);
         for (int i = 0; i < 40; i++) {
             Metadata headers =
-                    FrameStreamService.introduce(new Identity("dynamo", i + name), FrameStreamService.PROTOCOL);
+                    FrameStreamService.introduce(new Identity("market", i + name), FrameStreamService.PROTOCOL);
             Status status = call(PipeGrpc.getFramesMethod(), new byte[0], headers, CallOptions.DEFAULT);
             assertThat(status.getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
-            assertThat(status.getDescription()).contains("is not a member of this cluster");
+            assertThat(status.getDescription()).contains("it belongs to cluster \"market\"");
         }
         assertThat(logged).singleElement().asString().hasSizeLessThan(500).doesNotContain("\n", "\u2028", "\u0085");
-    }
-
-    @Test
-    void nonMember_isRefused_andLoggedOnce() throws Exception {
-        Address to = new Address("127.0.0.1", port);
-        try (GrpcTransport stranger = GrpcTransports.open("dynamo", "stranger")) {
-            stranger.start(frame -> {});
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-            while (System.nanoTime() < end) {
-                stranger.send(to, Frame.of(new byte[1]));
-                Thread.sleep(20);
-            }
-            assertThat(stranger.problem(to)).contains("is not a member of this cluster");
-        }
-        assertThat(logged)
-                .filteredOn(line -> line.startsWith("io.dynamo.transport.grpc node a refuses"))
-                .hasSize(1);
-        assertThat(logged)
-                .filteredOn(line -> line.contains("node stranger has no stream"))
-                .hasSize(1);
     }
 
     @Test

@@ -33,9 +33,7 @@ class LargeRecordIT {
         DynamoConfig shared =
                 DynamoConfig.empty().with("transport.type", "grpc").with("cluster.ready-timeout", "60s");
         for (int i = 0; i < IDS.size(); i++) {
-            shared = shared.with("cluster.members." + i + ".id", IDS.get(i))
-                    .with("cluster.members." + i + ".host", "127.0.0.1")
-                    .with("cluster.members." + i + ".port", firstPort + i);
+            shared = shared.with("cluster.seeds." + i, "127.0.0.1:" + (firstPort + i));
         }
         DynamoConfig config = shared;
         // Each node waits until it is linked, so they have to start together.

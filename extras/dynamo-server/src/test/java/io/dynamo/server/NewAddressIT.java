@@ -58,7 +58,7 @@ class NewAddressIT {
             b = DynamoNode.open(joining.with("transport.grpc.port", port + 2));
             awaitAddress(a, "b", port + 2);
             a.close();
-            a = DynamoNode.open(config("a", port + 3));
+            a = DynamoNode.open(config("a", port + 3).with("cluster.seeds.0", "127.0.0.1:" + (port + 2)));
             awaitAddress(b, "a", port + 3);
             for (int key = 0; key < KEYS; key++) {
                 assertThat(notes(b).get("key" + key).siblings()).containsExactly("value");

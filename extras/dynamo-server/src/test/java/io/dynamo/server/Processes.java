@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs a cluster of {@code dynamo serve} processes on free ports. A process is named after its node. */
@@ -35,15 +36,12 @@ final class Processes implements Cluster, AutoCloseable {
         this.shared = List.of(shared);
     }
 
-    /** Starts the first members. */
+    /** Starts the first members, which are the seeds of all of them. */
     void found(String... ids) {
-        List<String> members = new ArrayList<>();
-        for (int i = 0; i < ids.length; i++) {
-            members.add("cluster.members." + i + ".id=" + ids[i]);
-            members.add("cluster.members." + i + ".host=" + machines.host(ids[i]));
-            members.add("cluster.members." + i + ".port=" + port(ids[i]));
-        }
-        Stream.of(ids).forEach(id -> configure(id, id, members));
+        List<String> seeds = IntStream.range(0, ids.length)
+                .mapToObj(i -> "cluster.seeds." + i + "=" + address(ids[i]))
+                .toList();
+        Stream.of(ids).forEach(id -> configure(id, id, seeds));
         start(ids);
     }
 

@@ -7,7 +7,8 @@ public final class Node {
   static DynamoNode start(int idx) {
     String id = "" + (char) ('a' + idx - 1);
     DynamoConfig c = DynamoConfig.of(Map.of("node.id", id, "cluster.name", "perf", "transport.type", "grpc", "transport.grpc.port", "" + (PORT + idx), "request.timeout", "5s", "write-id.retention", "10s", "cluster.ready-timeout", "3s"));
-    for (int i = 0; i < 3; i++) c = c.with("cluster.members." + i + ".id", "" + (char) ('a' + i)).with("cluster.members." + i + ".port", PORT + 1 + i);
+    // The first two found the cluster, as the third may start only with the load.
+    for (int i = 0; i < 2; i++) c = c.with("cluster.seeds." + i, "127.0.0.1:" + (PORT + 1 + i));
     c = c.with("stores.lww.mode", "lww").with("stores.lww.reconciler", "last-write-wins");
     String engine = System.getProperty("engine", "memory");
     c = c.with("storage.engine", engine);

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -147,7 +148,7 @@ public final class Soak implements AutoCloseable {
     private void operate(int hour, int hours) throws IOException {
         if (hour % 24 == 12) {
             String id = node(hour / 24).id();
-            hosts.stop(id);
+            hosts.stop(id.charAt(0));
             start(id);
         }
         if (hour == hours / 3) {
@@ -155,7 +156,7 @@ public final class Soak implements AutoCloseable {
         }
         if (hour == hours * 2 / 3) {
             hosts.await(node(1).admin().change(MemberChange.leave("a")));
-            hosts.stop("a");
+            hosts.stop('a');
             running.remove("a");
             Directories.delete(directory.resolve("a"));
         }
@@ -178,14 +179,17 @@ public final class Soak implements AutoCloseable {
     }
 
     private void start(String... ids) {
+        List<CompletableFuture<Void>> starts = new ArrayList<>();
         for (String id : ids) {
             Setting path = new Setting(directory.resolve(id).toString(), "the soak");
             StorageEngine rocks = new RocksDbStorageProvider()
                     .configure(new PluginConfig("storage.rocksdb", Map.of("path", path)))
                     .open();
             CountingEngine engine = new CountingEngine(rocks, entries);
-            running.put(id, new Running(hosts.start(config(id), id.charAt(0), engine), engine));
+            starts.add(hosts.start(config(id), id.charAt(0), engine)
+                    .thenAccept(node -> running.put(id, new Running(node, engine))));
         }
+        starts.forEach(hosts::await);
         hosts.runUntil(() ->
                 running.values().stream().allMatch(one -> one.node().health().ready()));
     }
@@ -193,13 +197,8 @@ public final class Soak implements AutoCloseable {
     private static DynamoConfig config(String id) {
         // Replicas that compare equal trees each minute would take a third of the run.
         DynamoConfig config = DynamoConfig.empty().with("node.id", id).with("anti-entropy.interval", "10m");
-        if (id.equals("d")) {
-            return config.with("cluster.seeds.0", "virtual:" + (int) 'b');
-        }
         for (int i = 0; i < N; i++) {
-            config = config.with("cluster.members." + i + ".id", Character.toString('a' + i))
-                    .with("cluster.members." + i + ".host", "virtual")
-                    .with("cluster.members." + i + ".port", 'a' + i);
+            config = config.with("cluster.seeds." + i, "virtual:" + ('a' + i));
         }
         return config;
     }
@@ -246,6 +245,6 @@ public final class Soak implements AutoCloseable {
 
     @Override
     public void close() {
-        running.keySet().forEach(hosts::stop);
+        running.keySet().forEach(id -> hosts.stop(id.charAt(0)));
     }
 }

@@ -6,6 +6,7 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -74,6 +75,11 @@ final class FaultyTransport implements Transport {
     @Override
     public boolean isRefusedBy(Address to) {
         return inner.isRefusedBy(to);
+    }
+
+    @Override
+    public List<Address> resolve(Address seed) {
+        return inner.resolve(seed);
     }
 
     @Override

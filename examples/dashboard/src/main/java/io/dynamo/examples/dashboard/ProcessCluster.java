@@ -101,26 +101,12 @@ final class ProcessCluster implements ClusterBackend {
                 .with(timeout, config.get(timeout).orElse(REQUEST_TIMEOUT));
     }
 
-    /** The founding nodes list each other as members; later nodes join through seeds. */
-    private DynamoConfig withMembers(DynamoConfig all) {
-        DynamoConfig own = all;
-        for (int i = 0; i < firstIds.size(); i++) {
-            String first = firstIds.get(i);
-            String member = "cluster.members." + i + ".";
-            own = own.with(member + "id", first)
-                    .with(member + "host", "127.0.0.1")
-                    .with(member + "port", port(first));
-        }
-        return own;
-    }
-
+    /** The first nodes found the cluster together. A later node asks all that are there. */
     private DynamoConfig withSeeds(DynamoConfig all, String id) {
         DynamoConfig own = all;
         int seeds = 0;
-        for (String other : ids()) {
-            if (!other.equals(id)) {
-                own = own.with("cluster.seeds." + seeds++, "127.0.0.1:" + port(other));
-            }
+        for (String seed : firstIds.contains(id) ? firstIds : ids()) {
+            own = own.with("cluster.seeds." + seeds++, "127.0.0.1:" + port(seed));
         }
         return own;
     }
@@ -138,7 +124,7 @@ final class ProcessCluster implements ClusterBackend {
     }
 
     private void start(String id, DynamoConfig shared) {
-        DynamoConfig own = (firstIds.contains(id) ? withMembers(shared) : withSeeds(shared, id))
+        DynamoConfig own = withSeeds(shared, id)
                 .with("node.id", id)
                 .with("transport." + FaultyTransportProvider.NAME + ".port", port(id))
                 .with("storage.rocksdb.path", directory.resolve(id));

@@ -10,10 +10,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,7 +65,7 @@ public final class Main implements Runnable {
             order = 2,
             paramLabel = "N",
             description =
-                    "the HTTP port, 0 for any free port; default: 8080, or with --config 8081 for the first member in the file, 8082 for the second, ...")
+                    "the HTTP port, 0 for any free port; default: 8080, or with --config 8081 for the first seed in the file, 8082 for the second, ...")
     void port(String value) {
         require(value.matches("\\d{1,5}") && Integer.parseInt(value) <= 65_535, "--port", value, "0 to 65535");
         port = Optional.of(Integer.parseInt(value));
@@ -156,12 +156,17 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Returns the HTTP port: the one on the command line, or a different one for each member, so that all nodes can run
+     * Returns the HTTP port: the one on the command line, or a different one for each seed, so that all nodes can run
      * on one machine.
      */
     int httpPort(DynamoConfig config) {
-        List<String> members = SingleNode.members(config);
-        int place = members.indexOf(config.get("node.id").orElse(""));
+        String own = config.get("transport.grpc.host").orElse("127.0.0.1") + ":"
+                + config.get("transport.grpc.port").orElse("");
+        int place = Stream.iterate(0, i -> i + 1)
+                .map(i -> config.get("cluster.seeds." + i).orElse(""))
+                .takeWhile(seed -> !seed.isEmpty())
+                .toList()
+                .indexOf(own);
         return port.orElse(file.isEmpty() || place < 0 ? LOCAL_PORT : FIRST_MEMBER_PORT + place);
     }
 

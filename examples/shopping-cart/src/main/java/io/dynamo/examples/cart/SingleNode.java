@@ -6,7 +6,6 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Health;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,27 +23,15 @@ final class SingleNode implements Nodes {
 
     private final DynamoConfig config;
     private final String id;
-    private final List<String> members;
+
     private volatile Optional<Running> running = Optional.empty();
     private final CompletableFuture<DynamoNode> opened = new CompletableFuture<>();
     private volatile boolean closed;
 
     SingleNode(DynamoConfig config) {
         this.config = config;
-        this.members = members(config);
-        this.id = config.get("node.id").orElse(FIRST_ID);
-    }
 
-    /** Returns the ids of the configured members, in the order of the file. */
-    static List<String> members(DynamoConfig config) {
-        List<String> ids = new ArrayList<>();
-        for (int i = 0; ; i++) {
-            Optional<String> member = config.get("cluster.members." + i + ".id");
-            if (member.isEmpty()) {
-                return List.copyOf(ids);
-            }
-            ids.add(member.get());
-        }
+        this.id = config.get("node.id").orElse(FIRST_ID);
     }
 
     /** Opens the node and waits for other members, up to {@code cluster.ready-timeout}. */
@@ -65,11 +52,7 @@ final class SingleNode implements Nodes {
     @Override
     public Health health(String ignored) {
         return running.map(up -> up.node().health())
-                .orElseGet(() -> new Health(id, !closed, false, false, others(), ""));
-    }
-
-    private List<String> others() {
-        return members.stream().filter(member -> !member.equals(id)).toList();
+                .orElseGet(() -> new Health(id, !closed, false, false, List.of(), ""));
     }
 
     @Override

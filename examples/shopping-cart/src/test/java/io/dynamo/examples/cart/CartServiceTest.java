@@ -341,17 +341,13 @@ class CartServiceTest {
 
     @Test
     void singleNode_beforeItIsOpen_isLiveAndNotReady() {
-        SingleNode opening = new SingleNode(DynamoConfig.empty()
-                .with("node.id", "b")
-                .with("cluster.members.0.id", "a")
-                .with("cluster.members.1.id", "b")
-                .with("cluster.members.2.id", "c"));
+        SingleNode opening = new SingleNode(DynamoConfig.empty().with("node.id", "b"));
         try (CartServer early = CartServer.start(opening, TIMEOUT, "127.0.0.1", 0)) {
             RestClient client = new RestClient(early.port());
             Answer health = client.get("/health");
             assertThat(health.status()).isEqualTo(503);
             assertThat(health.response().body())
-                    .isEqualTo("{\"node\":\"b\",\"live\":true,\"ready\":false,\"missing\":[\"a\",\"c\"]}");
+                    .isEqualTo("{\"node\":\"b\",\"live\":true,\"ready\":false,\"missing\":[]}");
             assertThat(client.add("x", "b", "pen", 1).status()).isEqualTo(503);
             assertThat(client.get("/nodes").json().path("canStop").asBoolean(true))
                     .isFalse();

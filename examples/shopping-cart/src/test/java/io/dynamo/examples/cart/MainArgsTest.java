@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,9 +62,8 @@ class MainArgsTest {
         assertThat(config.get("node.id")).contains(id);
         assertThat(config.get("transport.grpc.port")).contains(grpc);
         assertThat(config.get("storage.rocksdb.path")).contains("data/" + id);
-        assertThat(SingleNode.members(config)).isEqualTo(List.of("a", "b", "c"));
         for (int i = 0; i < 3; i++) {
-            assertThat(config.get("cluster.members." + i + ".port")).contains("710" + (i + 1));
+            assertThat(config.get("cluster.seeds." + i)).contains("127.0.0.1:710" + (i + 1));
         }
     }
 

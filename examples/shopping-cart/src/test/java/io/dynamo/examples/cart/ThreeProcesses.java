@@ -44,7 +44,7 @@ final class ThreeProcesses implements AutoCloseable {
     private void launch(String id) {
         List<String> settings = new ArrayList<>(more);
         for (int i = 0; i < IDS.size(); i++) {
-            settings.add("-Ddynamo.cluster.members." + i + ".port=" + (firstPort + i));
+            settings.add("-Ddynamo.cluster.seeds." + i + "=127.0.0.1:" + (firstPort + i));
         }
         settings.add("-Ddynamo.transport.grpc.port=" + (firstPort + IDS.indexOf(id)));
         String file = CONF.resolve("node-" + id + ".conf").toString();

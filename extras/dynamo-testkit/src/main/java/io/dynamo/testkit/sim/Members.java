@@ -86,7 +86,9 @@ final class Members {
 
     /** Returns the settings with which a node starts now. They have the current addresses of the other nodes. */
     NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, SimulationProfile profile) {
-        if (!starting.hasJoined) {
+        // A member that began alone needs seeds to find the others after the loss of its disk.
+        boolean needsSeeds = starting.hasJoined || configured.size() == 1 && starting.wipes > 0;
+        if (!needsSeeds) {
             List<NodeSettings.Member> members = configured.stream()
                     .map(one -> cluster.machine(one.id()).member)
                     .toList();

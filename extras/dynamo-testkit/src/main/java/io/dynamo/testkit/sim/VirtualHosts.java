@@ -35,7 +35,7 @@ public final class VirtualHosts {
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
     private final VirtualClock clock = new VirtualClock(0, 0);
-    private final Map<String, Runnable> stops = new TreeMap<>();
+    private final Map<Integer, Runnable> stops = new TreeMap<>();
     private int starts;
 
     /**
@@ -50,33 +50,33 @@ public final class VirtualHosts {
     }
 
     /**
-     * Starts a node. Stop it with {@link #stop}.
+     * Starts a node, which is open once time has passed and it has found its cluster. Stop it with {@link #stop}.
      *
      * @param engine its engine, which must complete each write before {@link StorageEngine#write} returns
      */
-    public DynamoNode start(DynamoConfig config, int port, StorageEngine engine) {
-        NodeSettings settings = SettingsReader.read(config).require(List.of());
+    public CompletableFuture<DynamoNode> start(DynamoConfig config, int port, StorageEngine engine) {
         Address address = new Address("virtual", port);
-        if (!settings.cluster().seeds().isEmpty()) {
-            NodeSettings.Member self = new NodeSettings.Member(settings.nodeId(), address, 1, "");
-            settings = settings.with(settings.cluster().with(List.of(self)));
-        }
+        NodeSettings settings =
+                SettingsReader.read(config.with("node.address", address)).require(List.of());
         VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock);
         Transport transport = network.transport(address, runtime);
         NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
-        NodeCore core = await(NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host));
-        stops.put(settings.nodeId(), () -> {
-            await(core.drain(Duration.ofSeconds(1).toNanos()));
+        CompletableFuture<NodeCore> started =
+                NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
+        stops.put(port, () -> {
+            if (started.isDone() && !started.isCompletedExceptionally()) {
+                await(await(started).drain(Duration.ofSeconds(1).toNanos()));
+            }
             runtime.die();
             transport.close();
             engine.close();
         });
-        return new EmbeddedNode(core, () -> {});
+        return started.thenApply(core -> new EmbeddedNode(core, () -> {}));
     }
 
-    /** Stops a node cleanly, and closes its engine. */
-    public void stop(String id) {
-        Objects.requireNonNull(stops.remove(id), id).run();
+    /** Stops the node on a port cleanly, even one that has not found its cluster, and closes its engine. */
+    public void stop(int port) {
+        Objects.requireNonNull(stops.remove(port), "no node runs on this port").run();
     }
 
     /** {@return the virtual time since the start} */

@@ -121,7 +121,7 @@ class ClusterStatesTest {
             List<Member> others = first.members().stream()
                     .map(one -> new Member(one.id(), address, 1, "", Standing.JOINED))
                     .toList();
-            ClusterState other = ClusterState.first(others, 256, 3).moved("a", address);
+            ClusterState other = ClusterState.founded(7, others, 256, 3).moved("a", address);
 
             startWith(cluster, "a", first.replace("c", "x"));
             startWith(cluster, "b", first.replace("c", "x"));

@@ -77,18 +77,14 @@ class StrangersJoinTest {
         DynamoConfig config = DynamoConfig.empty().with("node.id", "x").with("cluster.seeds.0", "test:1000");
         NodeSettings settings = SettingsReader.read(config).require(List.of());
         Joining joining = new Joining(
-                new TestRuntime(time, 1, 0),
-                settings,
-                new TestNetwork(time).transport("x", PORT),
-                address,
-                new byte[16]);
+                new TestRuntime(time, 1, 0), settings, new TestNetwork(time).transport("x", PORT), new byte[16]);
         CompletableFuture<ClusterState> joined = joining.start();
         Member self = new Member("x", address, 1, "", Standing.JOINED);
         byte[] state = ClusterStateCodec.encode(ClusterState.first(List.of(self), 16, 3));
 
         joining.receive(Frame.of(new byte[] {1, 2, 3}));
-        joining.receive(
-                new MessageFrame(new Envelope("stranger", new ClusterStateMessage("dynamo", state, "", new byte[32]))));
+        joining.receive(new MessageFrame(
+                new Envelope("stranger", 0, 0, 0, 1, 0, new ClusterStateMessage("dynamo", state, "", new byte[32]))));
 
         assertThat(joined).isNotDone();
     }

@@ -6,6 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.testkit.scripted.TestCluster;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The three owners of a key are in three zones, so that two of them survive the loss of any zone (Dynamo §4.6). */
@@ -15,7 +16,10 @@ class LostZoneTest {
 
     @Test
     void lostZone_leavesEveryKeyReadableAndWriteable_byTwoOwners() {
-        try (TestCluster cluster = TestCluster.of(6, zones("east", "west", "north", "east", "west", "north"))) {
+        try (TestCluster cluster = TestCluster.unstarted(6)) {
+            cluster.setZones("east", "west", "north", "east", "west", "north");
+            List.of("a", "b", "c", "d", "e", "f").forEach(id -> cluster.start(id));
+            cluster.link();
             for (int key = 0; key < KEYS; key++) {
                 cluster.text("a").put("key" + key, "before", Context.none());
             }
@@ -30,14 +34,5 @@ class LostZoneTest {
                         .contains("after");
             }
         }
-    }
-
-    private static String[] zones(String... zones) {
-        String[] settings = new String[2 * zones.length];
-        for (int i = 0; i < zones.length; i++) {
-            settings[2 * i] = "cluster.members." + i + ".zone";
-            settings[2 * i + 1] = zones[i];
-        }
-        return settings;
     }
 }

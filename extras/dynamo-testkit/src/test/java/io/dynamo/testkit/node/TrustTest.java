@@ -26,6 +26,7 @@ import io.dynamo.spi.Durability;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,7 +98,7 @@ class TrustTest {
         cluster.network.forget();
 
         sendToA("c", new Ballot(removed.number() + 1, 1_000, new byte[0]));
-        sendToA("c", new GossipMessage(0, 0));
+        sendToA("c", new GossipMessage(0, 0, Map.of()));
         sendToA("c", new ProbeRequest(0));
 
         assertThat(List.of(BallotResponse.class, DirectoryTableMessage.class, ProbeResponse.class))

@@ -59,20 +59,19 @@ class IdentityTest {
 
     /** Other members mean other owners, and the data would not follow. */
     @Test
-    void changedMembers_areRefusedWithBothLists_untilRestored() {
+    void changedPresetMembers_areRefusedWithBothLists_untilRestored() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             cluster.kill("a");
-            String[] fourth = {"cluster.members.3.id", "d", "cluster.members.3.host", "x", "cluster.members.3.port", "9"
-            };
 
-            assertThatThrownBy(() -> cluster.start("a", fourth))
+            cluster.setZones("", "east", "");
+            assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining("another placement")
-                    .hasMessageContaining("cluster.members = a, b, c, d is configured, the data directory has a, b, c")
+                    .hasMessageContaining("members = a, b zone east, c is configured, the data directory has a, b, c")
                     .hasMessageContaining("restore the setting on all nodes");
-            assertThatThrownBy(() -> cluster.start("a", "cluster.members.1.weight", "2"))
-                    .hasMessageContaining("cluster.members = a, b weight 2, c is configured");
+
+            cluster.setZones("", "", "");
             cluster.start("a");
             cluster.link();
             assertThat(cluster.text("a").get("k").value()).contains("one");
@@ -106,20 +105,6 @@ class IdentityTest {
 
             assertThat(cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key()))
                     .isEqualTo(identity);
-        }
-    }
-
-    /** Nodes that were started with different members do not link, and both sides say why. */
-    @Test
-    void membersThatDiffer_areNamedByBothSides() {
-        try (TestCluster cluster = TestCluster.unstarted(3)) {
-            cluster.start("a");
-            cluster.start(
-                    "b", "cluster.members.3.id", "d", "cluster.members.3.host", "x", "cluster.members.3.port", "9");
-            cluster.time.run(Duration.ofSeconds(1));
-
-            assertThat(cluster.node("a").health().problem()).contains("cluster.members.d", "(not set)");
-            assertThat(cluster.node("b").health().problem()).contains("cluster.members.d", "(not set)");
         }
     }
 
@@ -360,7 +345,7 @@ class IdentityTest {
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.node("a").health().problem())
-                    .containsPattern("cluster.name = (shop here, market there|market here, shop there)");
+                    .contains("node b of cluster market has answered, but this is shop");
             assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), Option.w(2)))
                     .isInstanceOfSatisfying(
                             DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));

@@ -19,7 +19,7 @@ public final class ForgottenPlacement {
 
     /** Returns the change that removes the placement from an identity. */
     public static WriteBatch in(byte[] identity) {
-        String text = new String(identity, StandardCharsets.UTF_8).replaceAll("(cluster.members|quorum.n)=.*\n", "");
+        String text = new String(identity, StandardCharsets.UTF_8).replaceAll("(members|quorum.n)=.*\n", "");
         return new WriteBatch().put(KeySpace.META, key(), text.getBytes(StandardCharsets.UTF_8));
     }
 }

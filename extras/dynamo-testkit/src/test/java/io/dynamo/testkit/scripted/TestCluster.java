@@ -23,6 +23,7 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
+import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.Transport;
 import java.nio.charset.StandardCharsets;
@@ -52,22 +53,20 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, TestEngine> engines = new TreeMap<>();
     private final Map<String, Running> running = new TreeMap<>();
     private final Map<String, Long> wallOffsetMillis = new TreeMap<>();
+    private final List<NodeSettings.Member> members = new ArrayList<>();
     private final DynamoConfig config;
     private long nextSeed = 1;
 
     private record Running(EmbeddedNode node, NodeCore core, TestRuntime runtime, Transport transport) {}
 
     private TestCluster(int nodes, DynamoConfig given) {
-        DynamoConfig all = given;
         for (int i = 0; i < nodes; i++) {
             String id = String.valueOf((char) ('a' + i));
             ids.add(id);
             engines.put(id, new TestEngine());
-            all = all.with("cluster.members." + i + ".id", id)
-                    .with("cluster.members." + i + ".host", "test")
-                    .with("cluster.members." + i + ".port", FIRST_PORT + i);
+            members.add(new NodeSettings.Member(id, new Address("test", FIRST_PORT + i), 1, ""));
         }
-        config = all;
+        config = given;
     }
 
     /** A linked cluster of nodes a, b, c, …; settings are names and values in turn. */
@@ -95,6 +94,11 @@ public final class TestCluster implements AutoCloseable {
         return all;
     }
 
+    /** Puts the nodes into zones, from their next start. */
+    public void setZones(String... zones) {
+        members.replaceAll(one -> new NodeSettings.Member(one.id(), one.address(), 1, zones[ids.indexOf(one.id())]));
+    }
+
     /** Starts a node on its disk; its settings override those of the cluster. */
     public void start(String id, String... settings) {
         CompletableFuture<NodeCore> started = starting(id, settings);
@@ -113,7 +117,12 @@ public final class TestCluster implements AutoCloseable {
                 SettingsReader.read(with(config.with("node.id", id), settings)).require(List.of());
         Transport transport = network.transport(id, FIRST_PORT + ids.indexOf(id));
         BoundTransport endpoint = new BoundTransport(transport);
-        return NodeCore.start(read, runtime, engines.get(id), endpoint, new NodeCore.Host(4, true, Durability.SYNC))
+        return NodeCore.start(
+                        read.with(read.cluster().preset(members)),
+                        runtime,
+                        engines.get(id),
+                        endpoint,
+                        new NodeCore.Host(4, true, Durability.SYNC))
                 .thenApply(core -> {
                     running.put(id, new Running(new EmbeddedNode(core, transport::close), core, runtime, transport));
                     return core;

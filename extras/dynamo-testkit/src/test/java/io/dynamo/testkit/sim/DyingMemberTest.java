@@ -2,7 +2,6 @@ package io.dynamo.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Phase;
 import java.time.Duration;
@@ -115,7 +114,6 @@ class DyingMemberTest extends GrowingCluster {
         });
     }
 
-    /** The first member has no seeds, so the others must find it. */
     @Test
     void firstMember_afterMoveAndDiskLoss_rejoinsItsCluster() {
         open(1, 1);
@@ -131,29 +129,6 @@ class DyingMemberTest extends GrowingCluster {
         cluster.restart("a");
         awaitSettled();
         assertThat(cluster.core("a").membership().state().currentIds()).containsExactly("a", "b", "c");
-    }
-
-    /** The first member serves alone until the others reach it, and then owns fewer partitions. */
-    @Test
-    void firstMember_afterDiskLoss_keepsWritesAcceptedAlone() {
-        open(1, 1);
-        for (int joined = 0; joined < 4; joined++) {
-            cluster.join();
-            awaitSettled();
-        }
-        StoreQuorum configured = new StoreQuorum("notes", 1, 1, 1);
-        change("a", state -> state.quorum(configured, new StoreQuorum("notes", 3, 2, 2)));
-        awaitSettled();
-        cluster.wipe("a");
-        cluster.isolate("a");
-        cluster.restart("a");
-        cluster.run(SECOND);
-        write("alone");
-        cluster.mendLinks();
-        cluster.run(SECOND.multipliedBy(5));
-        awaitSettled();
-        awaitAllReady();
-        assertHas("alone");
     }
 
     /** With N = 1 only the leaving member still has the data. */

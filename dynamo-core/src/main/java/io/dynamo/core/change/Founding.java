@@ -1,0 +1,91 @@
+package io.dynamo.core.change;
+
+import io.dynamo.core.codec.ForeignText;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.spi.Address;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether the seeds found a cluster, and which of them does it (ADR 0043). The seed with the lowest id founds
+ * it with all seeds as members, once each of them has said that it has none. Not thread-safe.
+ */
+final class Founding {
+
+    /** An older answer does not count: that seed may have joined a cluster since. */
+    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private record Answer(String id, SeedProbe probe, long nanos) {}
+
+    private final NodeSettings settings;
+    private final Map<String, Answer> answers = new TreeMap<>();
+
+    Founding(NodeSettings settings) {
+        this.settings = settings;
+    }
+
+    /** Returns the seeds as text that is equal on nodes with the same seeds. */
+    String seeds() {
+        return settings.cluster().seeds().stream()
+                .map(Address::toString)
+                .sorted()
+                .toList()
+                .toString();
+    }
+
+    void answered(String id, SeedProbe probe, long nowNanos) {
+        answers.put(probe.asked(), new Answer(id, probe, nowNanos));
+    }
+
+    /** Returns the seeds that may have a cluster: those that have not just said that they have none. */
+    List<Address> silent(List<Address> seeds, long nowNanos) {
+        answers.keySet().retainAll(seeds.stream().map(Address::toString).toList());
+        answers.values().removeIf(answer -> nowNanos - answer.nanos() > FRESH_NANOS);
+        return seeds.stream()
+                .filter(seed -> !answers.containsKey(seed.toString()))
+                .toList();
+    }
+
+    /** Returns whether this node is the seed that founds the cluster. All seeds must have answered. */
+    boolean isFounder() {
+        return founders().get(0).id().equals(settings.nodeId());
+    }
+
+    /** Returns the seeds as members, sorted by id. A seed that is listed under two names counts once. */
+    List<Member> founders() {
+        return answers.values().stream()
+                .map(answer ->
+                        JoinRequestHandler.member(answer.id(), answer.probe().node()))
+                .distinct()
+                .sorted(Comparator.comparing(Member::id))
+                .toList();
+    }
+
+    /** Returns why the seeds that have answered cannot be one cluster; empty if they can. */
+    String obstacle(ClusterState first) {
+        List<String> ids = founders().stream().map(Member::id).toList();
+        if (ids.stream().distinct().count() < ids.size()) {
+            return "the seeds have the ids " + ids + ": give each node its own node.id";
+        }
+        for (Answer answer : answers.values()) {
+            if (!answer.probe().seeds().equals(seeds())) {
+                return "cluster.seeds = " + seeds() + " here, "
+                        + ForeignText.shown(answer.probe().seeds()) + " on node " + answer.id()
+                        + ": a cluster is founded only by seeds that have the same";
+            }
+            List<String> differences = SharedSettings.differences(
+                    SharedSettings.of(settings), answer.probe().node().settings(), first);
+            if (!differences.isEmpty()) {
+                return "different configuration on node " + answer.id() + ": " + String.join("; ", differences);
+            }
+        }
+        return "";
+    }
+}
