@@ -1,5 +1,6 @@
 package io.dynamo.client;
 
+import io.dynamo.client.tls.TrustFile;
 import io.dynamo.spi.Address;
 import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
@@ -14,18 +15,23 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps one gRPC channel to each node. All channels share one event loop. */
 final class Channels {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
     private static final int KEEPALIVE_SECONDS = 10;
     private static final int KEEPALIVE_TIMEOUT_SECONDS = 5;
     private static final int RELOAD_MINUTES = 1;
@@ -37,6 +43,7 @@ final class Channels {
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final ClientSettings settings;
+    private final @Nullable TrustFile trust;
     private final ChannelCredentials credentials;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("dynamo-client-io", true), NioIoHandler.newFactory());
@@ -58,7 +65,9 @@ final class Channels {
         this.settings = settings;
         GrpcProviders.register();
         try {
-            credentials = settings.tls().enabled() ? tls(settings.tls(), timer) : InsecureChannelCredentials.create();
+            ClientSettings.Tls files = settings.tls();
+            trust = files.enabled() ? new TrustFile(Path.of(files.trust()), (subject, why) -> {}) : null;
+            credentials = trust == null ? InsecureChannelCredentials.create() : tls(files, trust, timer);
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             var unused = loop.shutdownGracefully();
             throw new IllegalStateException(
@@ -66,19 +75,26 @@ final class Channels {
         }
     }
 
-    private static ChannelCredentials tls(ClientSettings.Tls files, ScheduledExecutorService timer)
+    private static ChannelCredentials tls(ClientSettings.Tls files, TrustFile trust, ScheduledExecutorService timer)
             throws IOException, GeneralSecurityException {
         AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
-        AdvancedTlsX509TrustManager trust =
-                AdvancedTlsX509TrustManager.newBuilder().build();
+
         var unusedKey = key.updateIdentityCredentials(
                 new File(files.cert()), new File(files.key()), RELOAD_MINUTES, TimeUnit.MINUTES, timer);
         var unusedTrust =
-                trust.updateTrustCredentials(new File(files.trust()), RELOAD_MINUTES, TimeUnit.MINUTES, timer);
+                timer.scheduleWithFixedDelay(() -> reload(trust), RELOAD_MINUTES, RELOAD_MINUTES, TimeUnit.MINUTES);
         return TlsChannelCredentials.newBuilder()
                 .keyManager(key)
                 .trustManager(trust)
                 .build();
+    }
+
+    private static void reload(TrustFile trust) {
+        try {
+            trust.reload();
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            LOG.warn("cannot reload client.tls.trust, its previous content stays in use: {}", e.toString());
+        }
     }
 
     ManagedChannel to(Address node) {
@@ -96,7 +112,9 @@ final class Channels {
     private ManagedChannel dial(Address node) {
         return NettyChannelBuilder.forAddress(node.host(), node.port(), credentials)
                 .eventLoopGroup(loop)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(
+                        () -> trust == null ? new NioSocketChannel() : trust.watch(new NioSocketChannel()),
+                        InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                 .directExecutor()
                 .disableRetry()

@@ -41,7 +41,7 @@ record ClientSettings(
      *
      * @param cert the file with the client's certificate chain, PEM
      * @param key the file with its private key, PEM, PKCS #8
-     * @param trust the file with the certificates that sign those of nodes, PEM
+     * @param trust the file with the certificates that sign those of nodes, and their revocation lists, PEM
      */
     record Tls(String cert, String key, String trust) {
         boolean enabled() {

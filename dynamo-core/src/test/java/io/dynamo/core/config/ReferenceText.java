@@ -81,13 +81,19 @@ final class ReferenceText {
             List.of("transport.grpc.reconnect-max", "1s", "Longest pause between reconnects."),
             List.of("transport.grpc.tls.cert", "", "Certificate chain of this node, PEM. It must name the node id."),
             List.of("transport.grpc.tls.key", "", "Private key of this node, PEM, PKCS #8."),
-            List.of("transport.grpc.tls.trust", "", "Certificates that sign those of the peers, PEM."),
+            List.of(
+                    "transport.grpc.tls.trust",
+                    "",
+                    "Certificates that sign those of the peers, and revocation lists, PEM."),
             List.of(
                     "transport.grpc.tls.admins",
                     "",
                     "Names in certificates of clients that may change the members, and N, R and W; separated by"
                             + " commas. Members always may."),
-            List.of("transport.grpc.tls.reload", "1m", "Interval at which the files are read again."),
+            List.of(
+                    "transport.grpc.tls.reload",
+                    "1m",
+                    "Interval at which the files are read and open connections are checked again."),
             List.of(
                     "transport.grpc.tls.max-age",
                     "30m",

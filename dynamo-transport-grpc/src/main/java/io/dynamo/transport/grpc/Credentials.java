@@ -1,31 +1,38 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.client.tls.TrustFile;
+import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerTransportFilter;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Objects;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
  * Provides the TLS credentials of connections: none for plaintext, or certificates for mutual TLS. The files are read
- * again at intervals, and new connections use their latest content.
+ * again at intervals. New connections use their latest content, and open ones end if it no longer trusts them.
  */
 final class Credentials {
 
+    private static final int REASON_CHARS_MAX = 300;
+
     private final GrpcSettings.Tls files;
     private final @Nullable AdvancedTlsX509KeyManager key;
-    private final @Nullable AdvancedTlsX509TrustManager trust;
+    private final @Nullable TrustFile trust;
     private final LogOnce log;
-    private final LogOnce callers;
 
     /**
      * Reads the files.
@@ -35,7 +42,7 @@ final class Credentials {
     Credentials(GrpcSettings.Tls files, LogOnce log, LogOnce callers) {
         this.files = files;
         this.log = log;
-        this.callers = callers;
+
         if (!files.enabled()) {
             key = null;
             trust = null;
@@ -43,8 +50,8 @@ final class Credentials {
         }
         try {
             key = new AdvancedTlsX509KeyManager();
-            trust = AdvancedTlsX509TrustManager.newBuilder().build();
-            read(key, trust);
+            key.updateIdentityCredentials(new File(files.cert()), new File(files.key()));
+            trust = new TrustFile(Path.of(files.trust()), (subject, why) -> logRefusal(callers, subject, why));
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot read the certificates of " + files + ": " + e.getMessage(), e);
         }
@@ -56,14 +63,29 @@ final class Credentials {
         }
         return TlsServerCredentials.newBuilder()
                 .keyManager(key)
-                .trustManager(new LoggingTrustManager(trust, callers))
+                .trustManager(trust)
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
     }
 
-    /** Returns the check of each accepted connection; without TLS it lets all pass. */
+    /** Checks each accepted connection again, as TLS skips the check of the certificate when it resumes a session. */
     ServerTransportFilter filter() {
-        return trust == null ? new ServerTransportFilter() {} : new ResumedSessions(trust, callers);
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes connection) {
+                SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+                if (trust != null && !trust.trusts(Objects.requireNonNull(session), true)) {
+                    // gRPC closes the connection.
+                    throw new SecurityException("the certificate of a resumed session is no longer trusted");
+                }
+                return connection;
+            }
+        };
+    }
+
+    /** Returns the connection, which ends when the certificate at its other end is no longer trusted. */
+    Channel watch(Channel connection) {
+        return trust == null ? connection : trust.watch(connection);
     }
 
     ChannelCredentials client() {
@@ -82,7 +104,8 @@ final class Credentials {
             return;
         }
         try {
-            read(key, trust);
+            trust.reload();
+            key.updateIdentityCredentials(new File(files.cert()), new File(files.key()));
             log.recovered("tls");
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             log.once(
@@ -93,9 +116,12 @@ final class Credentials {
         }
     }
 
-    private void read(AdvancedTlsX509KeyManager keyManager, AdvancedTlsX509TrustManager trustManager)
-            throws IOException, GeneralSecurityException {
-        keyManager.updateIdentityCredentials(new File(files.cert()), new File(files.key()));
-        trustManager.updateTrustCredentials(new File(files.trust()));
+    /** Logs one line a minute for all refused certificates, as strangers choose the names in theirs. */
+    private static void logRefusal(LogOnce callers, String subject, String why) {
+        callers.once(
+                Level.WARN,
+                "certificates",
+                "refused the certificate of " + FrameStreamService.shown(subject) + ": "
+                        + FrameStreamService.shown(why, REASON_CHARS_MAX));
     }
 }

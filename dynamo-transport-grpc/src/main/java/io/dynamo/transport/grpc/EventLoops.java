@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Owns the threads on which a node sends and receives everything. Members and clients have separate ones, so that the
@@ -33,8 +34,11 @@ final class EventLoops {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup members;
     private final EventLoopGroup clients;
+    private final UnaryOperator<Channel> watch;
 
-    EventLoops(String node, int threads) {
+    /** {@code watch} sees each connection, accepted or outgoing, and returns it. */
+    EventLoops(String node, int threads, UnaryOperator<Channel> watch) {
+        this.watch = watch;
         IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         // Netty's own factory, because its threads have faster access to their buffer caches.
         members = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("dynamo-grpc-" + node, true), io);
@@ -44,8 +48,8 @@ final class EventLoops {
                     @Override
                     public ChannelFuture register(Channel connection) {
                         return ConnectionSorter.isMember(connection)
-                                ? members.register(connection)
-                                : super.register(connection);
+                                ? members.register(watch.apply(connection))
+                                : super.register(watch.apply(connection));
                     }
                 };
     }
@@ -73,7 +77,7 @@ final class EventLoops {
     Channel memberConnection() {
         Channel connection = epoll ? new EpollSocketChannel() : new NioSocketChannel();
         connection.pipeline().addLast(ConnectionSorter.memberMark());
-        return connection;
+        return watch.apply(connection);
     }
 
     /** Returns whether the caller runs on one of these threads. */

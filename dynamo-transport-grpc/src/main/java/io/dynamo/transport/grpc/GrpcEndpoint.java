@@ -95,7 +95,7 @@ final class GrpcEndpoint {
         this.identity = identity;
         credentials = new Credentials(settings.tls(), log, callers);
         frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
-        loops = new EventLoops(identity.node(), settings.ioThreads());
+        loops = new EventLoops(identity.node(), settings.ioThreads(), credentials::watch);
         clients = new RemoteServices(settings.tls().admins(), loops.clientTimer());
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
@@ -225,8 +225,8 @@ final class GrpcEndpoint {
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES_MAX, TimeUnit.MINUTES);
         if (settings.tls().enabled()) {
-            // Nodes replace their connections at half this age. The limit is for clients, whose certificates would
-            // otherwise never be checked again.
+            // Nodes replace their connections at half this age. Clients must too, to show a renewed certificate before
+            // the old one expires.
             builder.maxConnectionAge(2 * settings.tls().maxAge().toMillis(), TimeUnit.MILLISECONDS)
                     .maxConnectionAgeGrace(1, TimeUnit.MINUTES);
         }

@@ -52,7 +52,7 @@ record GrpcSettings(
      *
      * @param cert the file with this node's certificate chain, PEM
      * @param key the file with its private key, PEM, PKCS #8
-     * @param trust the file with the certificates that sign those of peers, PEM
+     * @param trust the file with the certificates that sign those of peers, and their revocation lists, PEM
      * @param admins names in certificates of clients that may change the cluster
      * @param reload the interval at which the files are read again
      * @param maxAge the age at which a connection is replaced, so that it uses the current certificates

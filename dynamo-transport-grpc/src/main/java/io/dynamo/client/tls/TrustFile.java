@@ -1,0 +1,193 @@
+package io.dynamo.client.tls;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CRL;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Trusts the certificates that the authorities in a PEM file have signed, unless a revocation list in that file names
+ * them. The file may change. TLS checks a certificate only in a full handshake, so this class checks open connections too.
+ *
+ * <p>A revocation list counts because it stands in the file: its signature and its dates are not checked.
+ */
+public final class TrustFile extends X509ExtendedTrustManager {
+
+    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([^-]+)-----[^-]*(-----END \\1-----)?");
+
+    /** The key exchange of a finished handshake, as the JDK names that of TLS 1.3. */
+    private static final String ANY_EXCHANGE = "UNKNOWN";
+
+    private record Content(X509ExtendedTrustManager authorities, List<CRL> revocations) {}
+
+    private interface Check {
+        void by(X509ExtendedTrustManager authorities) throws CertificateException;
+    }
+
+    private final Path file;
+    private final BiConsumer<String, String> onRefusal;
+    private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private volatile Content content;
+
+    /**
+     * Reads the file.
+     *
+     * @param onRefusal receives the subject of each refused certificate of a caller, and the reason; neither is safe for a log
+     */
+    public TrustFile(Path file, BiConsumer<String, String> onRefusal) throws IOException, GeneralSecurityException {
+        this.file = file;
+        this.onRefusal = onRefusal;
+        this.content = read(file);
+    }
+
+    /** Returns the connection, which is checked again at each {@link #reload} for as long as it is open. */
+    public Channel watch(Channel connection) {
+        connections.add(connection);
+        return connection;
+    }
+
+    /**
+     * Reads the file again; if that fails, its previous content stays in use. Then closes each connection whose certificate
+     * has expired or is no longer trusted.
+     */
+    public void reload() throws IOException, GeneralSecurityException {
+        try {
+            content = read(file);
+        } finally {
+            connections.forEach(this::closeIfUntrusted);
+        }
+    }
+
+    private void closeIfUntrusted(Channel connection) {
+        ChannelHandlerContext context = connection.pipeline().context(SslHandler.class);
+        if (context != null
+                && context.handler() instanceof SslHandler tls
+                && tls.handshakeFuture().isSuccess()
+                && !trusts(tls.engine().getSession(), !tls.engine().getUseClientMode())) {
+            // Past gRPC's handler, which would let the open calls go on until they end.
+            var unused = context.close();
+        }
+    }
+
+    /** Returns whether the other side of a session is trusted now; {@code isCaller} says whether it began the session. */
+    public boolean trusts(SSLSession session, boolean isCaller) {
+        try {
+            Certificate[] shown = session.getPeerCertificates();
+            X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+            if (isCaller) {
+                checkClientTrusted(chain, ANY_EXCHANGE);
+            } else {
+                checkServerTrusted(chain, ANY_EXCHANGE);
+            }
+            return true;
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return false;
+        }
+    }
+
+    private static Content read(Path file) throws IOException, GeneralSecurityException {
+        CertificateFactory parser = CertificateFactory.getInstance("X.509");
+        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+        authorities.load(null, null);
+        List<CRL> revocations = new ArrayList<>();
+        for (MatchResult block : BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                .results()
+                .toList()) {
+            InputStream pem = new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1));
+            if (block.group(1).equals("X509 CRL")) {
+                revocations.add(parser.generateCRL(pem));
+            } else {
+                authorities.setCertificateEntry("authority-" + authorities.size(), parser.generateCertificate(pem));
+            }
+        }
+        if (authorities.size() == 0) {
+            throw new CertificateException(file + " contains no certificate in PEM format");
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(authorities);
+        return new Content((X509ExtendedTrustManager) factory.getTrustManagers()[0], revocations);
+    }
+
+    private void check(X509Certificate[] chain, Check check) throws CertificateException {
+        Content current = content;
+        check.by(current.authorities());
+        for (X509Certificate certificate : chain) {
+            if (current.revocations().stream().anyMatch(list -> list.isRevoked(certificate))) {
+                throw new CertificateException(
+                        "the certificate of " + certificate.getSubjectX500Principal() + " was revoked");
+            }
+        }
+    }
+
+    /** Without the report, the TLS stack would close the connection without a log line. */
+    private void checkCaller(X509Certificate[] chain, Check check) throws CertificateException {
+        try {
+            check(chain, check);
+        } catch (CertificateException e) {
+            onRefusal.accept(chain[0].getSubjectX500Principal().getName(), String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        checkCaller(chain, authorities -> authorities.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        checkCaller(chain, authorities -> authorities.checkClientTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        checkCaller(chain, authorities -> authorities.checkClientTrusted(chain, type));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        check(chain, authorities -> authorities.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        check(chain, authorities -> authorities.checkServerTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        check(chain, authorities -> authorities.checkServerTrusted(chain, type));
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return content.authorities().getAcceptedIssuers();
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Decides which certificates are trusted, in the same way for nodes and clients. Not part of the API.
+ *
+ * <p>Thread: any.
+ */
+@NullMarked
+package io.dynamo.client.tls;
+
+import org.jspecify.annotations.NullMarked;
