@@ -7,6 +7,7 @@ import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
@@ -146,9 +147,12 @@ public final class Joining implements Transport.Receiver {
     }
 
     private ClusterState first(List<Member> members) {
-        long id = runtime.random("cluster").nextLong() | 1;
+
         return ClusterState.founded(
-                id, members, settings.cluster().partitions(), settings.store("").n());
+                Origin.draw(runtime.random("cluster")),
+                members,
+                settings.cluster().partitions(),
+                settings.store("").n());
     }
 
     private JoinRequest request() {

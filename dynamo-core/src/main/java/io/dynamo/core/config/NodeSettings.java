@@ -31,7 +31,7 @@ public record NodeSettings(
      * The cluster.
      *
      * @param name the name; nodes of other clusters are refused
-     * @param secret the key that signs context tokens, and that a node must know to join
+     * @param secret what a node must know to join
      * @param partitions Q, the number of partitions; fixed for the life of the cluster
      * @param members this node; if the cluster is preset, all its first members
      * @param readyTimeout how long opening a node waits for a quorum of members

@@ -29,7 +29,7 @@ final class Schema {
             "cluster.secret",
             SettingType.text(1024),
             "derived from the cluster's name; detects mistakes, not attacks",
-            "Signs context tokens. The same on all nodes. With TLS, a node can join only if it is set.");
+            "What a node must know to join. The same on all nodes. With TLS, no node can join without it.");
     static final SettingDefinition<Integer> PARTITIONS = SettingDefinition.of(
             "cluster.partitions",
             SettingType.number(1, 65_536),

@@ -13,7 +13,6 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
-import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
@@ -51,9 +50,11 @@ public final class EmbeddedNode implements DynamoNode {
     public EmbeddedNode(NodeCore core, Runnable release) {
         this.core = core;
         this.release = release;
-        NodeSettings.Cluster cluster = core.settings().cluster();
+
         ContextTokens tokens = new ContextTokens(
-                core.cluster(), cluster.secret(), core.settings().limits().contextBytesMax());
+                core.cluster(),
+                core.membership().state().origin().tokenKey(),
+                core.settings().limits().contextBytesMax());
         this.stores = new Stores(
                 core.runtime(),
                 core.limit(),

@@ -46,7 +46,7 @@ public final class ClusterState {
     /** More states than a cluster ever goes through by votes. */
     private static final long NUMBERS_PER_ERA = 1_000_000_000;
 
-    private final long id;
+    private final Origin origin;
     private final ConfiguredN configuredN;
     private final long number;
     private final Phase phase;
@@ -117,14 +117,14 @@ public final class ClusterState {
     }
 
     ClusterState(
-            long id,
+            Origin origin,
             ConfiguredN configuredN,
             long number,
             Phase phase,
             List<Member> members,
             Placement owners,
             @Nullable Placement next) {
-        this.id = id;
+        this.origin = origin;
         this.configuredN = configuredN;
         this.number = number;
         this.phase = phase;
@@ -140,19 +140,19 @@ public final class ClusterState {
 
     /** Creates state 0 of a preset cluster from its members, Q and default N. All its nodes create the same one. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
-        return founded(0, members, partitions, n);
+        return founded(Origin.PRESET, members, partitions, n);
     }
 
     /** Creates state 0 of a cluster with a random id. */
-    public static ClusterState founded(long id, List<Member> members, int partitions, int n) {
+    public static ClusterState founded(Origin origin, List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
         return new ClusterState(
-                id, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+                origin, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 
     /** Returns the same state, whose successors also move few copies of stores with their own N. That is not encoded. */
     public ClusterState withStores(Map<String, Integer> nByStore) {
-        return new ClusterState(id, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
+        return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
     }
 
     /** Returns the number of this state, which is higher than those of all earlier ones. */
@@ -416,12 +416,16 @@ public final class ClusterState {
 
     /** Returns the random id that the cluster drew when it was founded; 0 if it is preset. */
     public long id() {
-        return id;
+        return origin.id();
+    }
+
+    public Origin origin() {
+        return origin;
     }
 
     /** Returns the cluster's name with its id, such as {@code shop/5f0c…}, which no other cluster has. */
     public String fullName(String name) {
-        return id == 0 ? name : name + '/' + HexFormat.of().toHexDigits(id);
+        return id() == 0 ? name : name + '/' + HexFormat.of().toHexDigits(id());
     }
 
     /** Returns the default N of state 0. */
@@ -431,7 +435,7 @@ public final class ClusterState {
 
     private ClusterState with(
             long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement then) {
-        return new ClusterState(id, configuredN, newNumber, newPhase, all, current, then);
+        return new ClusterState(origin, configuredN, newNumber, newPhase, all, current, then);
     }
 
     private boolean isOwner(Member member) {

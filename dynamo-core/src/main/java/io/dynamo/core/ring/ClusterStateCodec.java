@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
 public final class ClusterStateCodec {
 
-    private static final byte FORMAT = 6;
+    private static final byte FORMAT = 7;
     // The index in these lists is the number on disk: append, never reorder.
     private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.COPYING, Phase.SWITCHING);
     private static final List<Standing> STANDINGS = List.of(Standing.JOINED, Standing.LEAVING, Standing.REMOVED);
@@ -49,6 +49,7 @@ public final class ClusterStateCodec {
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeByte(FORMAT);
             out.writeLong(state.id());
+            out.writeUTF(state.origin().tokenKey());
             out.writeInt(state.firstN());
             out.writeLong(state.number());
             out.writeByte(PHASES.indexOf(state.phase()));
@@ -110,7 +111,7 @@ public final class ClusterStateCodec {
                     != checksum(bytes, end)) {
                 throw new IllegalArgumentException("wrong checksum");
             }
-            long id = in.readLong();
+            Origin origin = new Origin(in.readLong(), in.readUTF());
             int n = atMost(in.readInt(), Integer.MAX_VALUE);
             long number = in.readLong();
             Phase phase = PHASES.get(in.readByte());
@@ -130,7 +131,7 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("no owners");
             }
             Placement next = read(in, members, partitions);
-            return new ClusterState(id, new ConfiguredN(n), number, phase, members, owners, next);
+            return new ClusterState(origin, new ConfiguredN(n), number, phase, members, owners, next);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }

@@ -12,7 +12,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encodes contexts as tokens for clients and verifies them when they come back (Dynamo §4.1). A token is bound to its
- * store and key and carries a MAC under the cluster's secret. Tokens that were altered, or made for another key, are
+ * store and key and carries a MAC under the cluster's token key. Tokens that were altered, or made for another key, are
  * rejected.
  *
  * <p>Thread: any.
@@ -30,8 +30,8 @@ public final class ContextTokens {
     /**
      * @param maxBytes the longest token that is made or accepted
      */
-    public ContextTokens(String cluster, String secret, int maxBytes) {
-        this.secret = new SecretKeySpec((cluster + '\0' + secret).getBytes(StandardCharsets.UTF_8), MAC_ALGORITHM);
+    public ContextTokens(String cluster, String tokenKey, int maxBytes) {
+        this.secret = new SecretKeySpec((cluster + '\0' + tokenKey).getBytes(StandardCharsets.UTF_8), MAC_ALGORITHM);
         this.maxBytes = maxBytes;
     }
 

@@ -120,7 +120,7 @@ class ClusterStateTest {
     void stateOfAnotherFormat_isRefusedByName() {
         byte[] bytes = ClusterStateCodec.encode(THREE);
         bytes[0] = 4;
-        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 6");
+        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 7");
     }
 
     @Test

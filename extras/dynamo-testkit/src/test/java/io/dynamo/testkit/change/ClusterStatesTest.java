@@ -6,6 +6,7 @@ import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
@@ -121,7 +122,8 @@ class ClusterStatesTest {
             List<Member> others = first.members().stream()
                     .map(one -> new Member(one.id(), address, 1, "", Standing.JOINED))
                     .toList();
-            ClusterState other = ClusterState.founded(7, others, 256, 3).moved("a", address);
+            ClusterState other =
+                    ClusterState.founded(new Origin(7, "key"), others, 256, 3).moved("a", address);
 
             startWith(cluster, "a", first.replace("c", "x"));
             startWith(cluster, "b", first.replace("c", "x"));

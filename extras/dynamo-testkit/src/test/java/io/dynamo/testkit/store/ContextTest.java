@@ -158,8 +158,7 @@ class ContextTest {
     @Test
     void context_ofAnotherKeyStoreOrCluster_isRefused() {
         try (TestCluster cluster = TestCluster.of(1);
-                TestCluster other = TestCluster.of(1, "cluster.name", "other");
-                TestCluster secret = TestCluster.of(1, "cluster.secret", "s3cret")) {
+                TestCluster other = TestCluster.of(1, "cluster.name", "other")) {
             Context mine = cluster.text("a").put("k", "one", Context.none()).context();
             Context remade = Context.fromToken(mine.toToken());
             var otherStore = cluster.node("a").store("other", TestCluster.TEXT, io.dynamo.api.Reconciler.siblings());
@@ -168,7 +167,7 @@ class ContextTest {
                 assertRefused(() -> cluster.text("a").put("k2", "x", context), "notes/k2");
                 assertRefused(() -> otherStore.put("k", "x", context), "other/k");
                 assertRefused(() -> other.text("a").put("k", "x", context), "notes/k");
-                assertRefused(() -> secret.text("a").delete("k", context), "notes/k");
+
                 cluster.text("a").put("k", "two", context);
             }
         }
