@@ -14,8 +14,8 @@ public interface Dynamo extends AutoCloseable {
      *
      * @param name a store of the configuration, or any other name for a store with default settings
      * @throws IllegalStateException if the store was opened before with another codec or reconciler
-     * @throws IllegalArgumentException if the name is not valid, or if the store's mode is {@code lww} and the
-     *     reconciler is not {@link Reconciler#lastWriteWins()}
+     * @throws IllegalArgumentException if the name is not valid, or if only one of these holds: the store's mode is
+     *     {@code lww}; the reconciler is {@link Reconciler#lastWriteWins()}
      */
     <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
 

@@ -57,9 +57,13 @@ public final class Stores {
         Objects.requireNonNull(reconciler, "reconciler");
         TypedStore<?> store = opened.computeIfAbsent(name, ignored -> {
             ByteStore bytes = byName.apply(name);
-            if (bytes.isLastWriteWins() && reconciler != Reconciler.<V>lastWriteWins()) {
+            if (bytes.isLastWriteWins() != (reconciler == Reconciler.<V>lastWriteWins())) {
                 throw new IllegalArgumentException(
-                        "stores." + name + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()");
+                        bytes.isLastWriteWins()
+                                ? "stores." + name
+                                        + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()"
+                                : "store " + name + " keeps siblings: for Reconciler.lastWriteWins(), set stores."
+                                        + name + ".mode = lww on all nodes");
             }
             return new TypedStore<>(this, bytes, name, codec, reconciler);
         });

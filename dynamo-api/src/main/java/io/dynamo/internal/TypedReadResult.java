@@ -48,8 +48,8 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     @Override
     public Optional<V> value() {
-        if (values.size() <= 1 || store.reconciler == Reconciler.<V>lastWriteWins()) {
-            return values.isEmpty() ? Optional.empty() : Optional.of(values.get(read.latest()));
+        if (values.size() <= 1) {
+            return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
         }
         if (store.reconciler == Reconciler.<V>siblings()) {
             throw new ConflictException(
@@ -72,11 +72,8 @@ final class TypedReadResult<V> implements ReadResult<V> {
     /** Returns when the merged value expires; null if there is no value. */
     @Nullable
     Expiry expiry() {
-        List<Sibling> merged = store.reconciler == Reconciler.<V>lastWriteWins() && !values.isEmpty()
-                ? List.of(read.values().get(read.latest()))
-                : read.values();
         long endMillis = 0;
-        for (Sibling sibling : merged) {
+        for (Sibling sibling : read.values()) {
             if (sibling.expiresAtMillis() == 0) {
                 return Expiry.NEVER;
             }

@@ -118,7 +118,6 @@ public interface ByteStore {
      * The result of a read.
      *
      * @param values the concurrent values, in a fixed order
-     * @param latest the index of the one with the highest timestamp
      * @param context the versions that the read has seen
      * @param isConverged whether all replicas that answered had the same versions
      * @param sessionExpired see {@link io.dynamo.api.ReadResult#sessionExpired()}
@@ -127,7 +126,6 @@ public interface ByteStore {
      */
     record Siblings(
             List<Sibling> values,
-            int latest,
             Context context,
             boolean isConverged,
             boolean sessionExpired,

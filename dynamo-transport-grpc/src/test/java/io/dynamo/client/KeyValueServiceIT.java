@@ -102,7 +102,6 @@ class KeyValueServiceIT {
         b.put(put("carts", "right", seen(before)).build());
         GetResponse both = get("carts");
         assertThat(texts(both)).containsExactlyInAnyOrder("left", "right");
-        assertThat(texts(both).get(both.getLatest())).isEqualTo("right");
         a.put(put("carts", "both", seen(both)).build());
         assertThat(texts(get("carts"))).containsExactly("both");
     }

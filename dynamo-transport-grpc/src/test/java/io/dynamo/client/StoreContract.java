@@ -423,11 +423,17 @@ abstract class StoreContract extends StoreFixture {
         longer.put("k", "short", Context.none());
         longer.put("k", "much longer", Context.none());
         assertThat(longer.get("k").value()).contains("much longer");
-        Store<String> last = dynamo.store("latest", Codec.utf8(), Reconciler.lastWriteWins());
+    }
+
+    @Test
+    void lastWriteWins_opensOnlyAStoreOfThatMode() {
+        Store<String> last = dynamo.store("newest", Codec.utf8(), Reconciler.lastWriteWins());
         last.put("k", "zz first", Context.none());
         last.put("k", "aa last", Context.none());
-        assertThat(last.get("k").siblings()).hasSize(2);
-        assertThat(last.get("k").value()).contains("aa last");
+        assertThat(last.get("k").siblings()).containsExactly("aa last");
+        assertThatThrownBy(() -> dynamo.store("latest", Codec.utf8(), Reconciler.lastWriteWins()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("set stores.latest.mode = lww");
     }
 
     @Test

@@ -77,9 +77,9 @@ final class StoreSchema {
                     + "same on all nodes.");
     static final SettingDefinition<String> STORE_RECONCILER = SettingDefinition.computed(
             "stores.NAME.reconciler",
-            SettingType.choice("siblings", "last-write-wins", "add-wins-cart", "union-cart"),
+            SettingType.choice("siblings", "add-wins-cart", "union-cart"),
             "the reconciler of the application",
-            "Built-in merge function for siblings. With mode = lww only last-write-wins is allowed.");
+            "Built-in merge function for siblings. Not for mode = lww, which has none.");
 
     static final SettingDefinition<Integer> PROFILE_R =
             SettingDefinition.computed("profiles.NAME.r", REPLICAS, "the store's", "R.");

@@ -14,8 +14,6 @@ import java.util.Optional;
 /** Reads quorums, stores and profiles, and refuses impossible numbers. */
 final class StoresReader {
 
-    private static final String LAST_WRITE_WINS = "last-write-wins";
-
     /** A number of replicas and the setting that it comes from. */
     private record Count(String name, int value) {}
 
@@ -66,10 +64,10 @@ final class StoresReader {
         Count n = storeN(name);
         Mode mode = Mode.valueOf(raw.read(StoreSchema.STORE_MODE, name).toUpperCase(Locale.ROOT));
         Optional<String> reconciler = raw.find(StoreSchema.STORE_RECONCILER, name);
-        if (mode == Mode.LWW && reconciler.isPresent() && !reconciler.get().equals(LAST_WRITE_WINS)) {
+        if (mode == Mode.LWW && reconciler.isPresent()) {
             raw.refuse(
                     StoreSchema.STORE_RECONCILER.at(name),
-                    LAST_WRITE_WINS + ", because " + raw.show(StoreSchema.STORE_MODE.at(name)));
+                    "no setting, because " + raw.show(StoreSchema.STORE_MODE.at(name)));
         }
         Optional<StoreDurability> durability = raw.find(StoreSchema.STORE_DURABILITY, name)
                 .map(text ->

@@ -13,6 +13,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
+import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
@@ -83,15 +84,17 @@ public final class EmbeddedNode implements DynamoNode {
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
+        if (core.settings().store(name).mode() == Mode.LWW) {
+            return store(name, codec, Reconciler.lastWriteWins());
+        }
         String shipped = core.settings()
                 .store(name)
                 .reconciler()
                 .orElseThrow(() -> new IllegalArgumentException("stores." + name
-                        + ".reconciler is not configured; allowed: siblings, last-write-wins, add-wins-cart,"
+                        + ".reconciler is not configured; allowed: siblings, add-wins-cart,"
                         + " union-cart; or give your own to store(name, codec, reconciler)"));
         Reconciler<?> reconciler = switch (shipped) {
             case "siblings" -> Reconciler.siblings();
-            case "last-write-wins" -> Reconciler.lastWriteWins();
             case "add-wins-cart" -> AddWinsCart.RECONCILER;
             case "union-cart" -> UNION;
             default -> throw new IllegalArgumentException("unknown reconciler " + shipped);

@@ -80,23 +80,15 @@ final class NodeByteStore implements ByteStore {
     private Siblings siblings(byte[] key, CoordinatedRead read) {
         VersionSet visible = isLastWriteWins ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
-        Version latest = null;
-        int latestIndex = 0;
         for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
             byte[] value = version.value();
-            if (value == null) {
-                continue;
+            if (value != null) {
+                values.add(new Sibling(value, version.expiresAtMillis()));
             }
-            if (latest == null || version.winsOver(latest)) {
-                latest = version;
-                latestIndex = values.size();
-            }
-            values.add(new Sibling(value, version.expiresAtMillis()));
         }
         Context context =
                 tokens.context(store, key, read.set().context(), read.set().highestTimestamp());
-        return new Siblings(
-                values, latestIndex, context, read.isConverged(), read.sessionExpired(), read.answered(), read.trace());
+        return new Siblings(values, context, read.isConverged(), read.sessionExpired(), read.answered(), read.trace());
     }
 
     @Override

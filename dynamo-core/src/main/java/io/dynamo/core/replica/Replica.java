@@ -229,10 +229,7 @@ public final class Replica {
         long trusted = HybridClock.at(wallMicros + skewMicrosMax);
         long known = Math.max(
                 record.set().highestTimestamp(trusted), write.seenTimestamp() > trusted ? 0 : write.seenTimestamp());
-        // The siblings of the new version were written before it, whatever the clock said.
-        long floor =
-                store.lastWriteOnly() ? known : Math.max(known, record.set().highestTimestampUnseenBy(write.seen()));
-        long timestamp = HybridClock.next(wallMicros, floor);
+        long timestamp = HybridClock.next(wallMicros, known);
         Actor own = record.own();
         if (own == null || !incarnation.drew(own) || record.knowsMoreOf(own, write.seen())) {
             do {

@@ -361,19 +361,6 @@ public final class VersionSet {
     }
 
     /**
-     * Returns the highest timestamp among the versions that a write with this context leaves.
-     *
-     * @return 0 if it leaves none
-     */
-    public long highestTimestampUnseenBy(CausalContext seen) {
-        long highest = 0;
-        for (Version version : versions) {
-            highest = seen.contains(version.dot()) ? highest : Math.max(highest, version.timestamp());
-        }
-        return highest;
-    }
-
-    /**
      * Returns the encoding of this set, in the format of {@link VersionSetCodec}.
      *
      * @return the bytes; not to be changed

@@ -102,7 +102,7 @@ final class SettingsReaderTest {
             request.timeout = 3s
             read.fan-out = all
             stores.carts { w = 1 }
-            stores.log { n = 1, pr = 0, mode = lww, reconciler = last-write-wins, durability = buffered, unsynced-writes-max = 1000
+            stores.log { n = 1, pr = 0, mode = lww, durability = buffered, unsynced-writes-max = 1000
                          blind-put = refuse, clock-truncation = 50, expires-after = 7d, durable = 1, timeout = 20ms, fan-out = quorum }
             """).require(List.of());
 
@@ -117,7 +117,7 @@ final class SettingsReaderTest {
                         false,
                         Optional.of(50),
                         Optional.of(Duration.ofDays(7)),
-                        Optional.of("last-write-wins"),
+                        Optional.empty(),
                         requests(1, 1, 0, 0, 1, Duration.ofMillis(20), false)));
         assertThat(node.store("other")).isEqualTo(node.storeDefaults());
     }

@@ -101,7 +101,6 @@ public final class ApiMapper {
 
     public static GetResponse siblings(Siblings read, long ring) {
         GetResponse.Builder response = GetResponse.newBuilder()
-                .setLatest(read.latest())
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
                 .setSessionExpired(read.sessionExpired())
@@ -123,7 +122,6 @@ public final class ApiMapper {
         }
         return new Siblings(
                 values,
-                response.getLatest(),
                 Context.ofBytes(response.getContext().toByteArray()),
                 response.getConverged(),
                 response.getSessionExpired(),

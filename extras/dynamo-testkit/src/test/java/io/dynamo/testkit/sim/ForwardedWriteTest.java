@@ -68,7 +68,7 @@ class ForwardedWriteTest {
     @Test
     void lateCopy_doesNotWinOverANewerBlindWrite() {
         Shape shape = new Shape(5, 3, 2, 2, 4, true, 0);
-        List<String> owners = FirstOwners.of(shape, "things", "k");
+        List<String> owners = FirstOwners.of(shape, SimulatedCluster.LWW_STORE, "k");
         for (int seed = 0; seed < SEEDS; seed++) {
             for (int place = 0; place < 3; place++) {
                 SimulatedCluster cluster =
@@ -91,7 +91,7 @@ class ForwardedWriteTest {
 
     private static AsyncStore<String> lastWriteWins(SimulatedCluster cluster, String id) {
         DynamoNode node = Objects.requireNonNull(cluster.node(id));
-        return node.store("things", Codec.utf8(), Reconciler.<String>lastWriteWins())
+        return node.store(SimulatedCluster.LWW_STORE, Codec.utf8(), Reconciler.<String>lastWriteWins())
                 .async();
     }
 

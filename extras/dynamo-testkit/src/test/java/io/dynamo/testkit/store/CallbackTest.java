@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CallbackTest {
 
     private static Store<String> store(LocalCluster cluster) {
-        Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.lastWriteWins());
+        Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.siblings());
         store.put("user", "order", Context.none());
         store.put("order", "book", Context.none());
         return store;

@@ -11,7 +11,6 @@ import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
-import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.testkit.scripted.TestCluster;
@@ -63,7 +62,7 @@ class CallerErrorTest {
     @Tag("deep")
     void callerOutOfStack_harmsNoOtherCaller(String operation) throws InterruptedException {
         try (LocalCluster cluster = DynamoNode.local(1)) {
-            Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, Reconciler.lastWriteWins());
+            Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, (one, other) -> one);
             for (int i = 0; i < KEYS; i++) {
                 store.put("k" + i, "v", Context.none());
             }

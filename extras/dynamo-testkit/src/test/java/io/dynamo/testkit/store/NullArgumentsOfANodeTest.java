@@ -39,7 +39,7 @@ class NullArgumentsOfANodeTest {
             Codec.class,
             Codec.utf8(),
             Reconciler.class,
-            Reconciler.lastWriteWins(),
+            Reconciler.siblings(),
             UnaryOperator.class,
             UnaryOperator.identity(),
             StoreQuorum.class,
@@ -51,7 +51,7 @@ class NullArgumentsOfANodeTest {
     void allMethods_refuseNull_withTheParametersName() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             DynamoNode node = cluster.nodes().get(0);
-            Store<String> store = node.store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+            Store<String> store = node.store("notes", Codec.utf8(), Reconciler.siblings());
             List<String> wrong = new ArrayList<>();
             wrong.addAll(NullArguments.notRefused(LocalCluster.class, cluster, SAMPLES));
             wrong.addAll(NullArguments.notRefused(DynamoNode.class, node, SAMPLES));
@@ -69,7 +69,7 @@ class NullArgumentsOfANodeTest {
     @SuppressWarnings("NullAway") // null is the case under test
     void putOfNull_deletesNothing() {
         try (LocalCluster cluster = DynamoNode.local(1)) {
-            Store<String> store = cluster.nodes().get(0).store("notes", Codec.utf8(), Reconciler.lastWriteWins());
+            Store<String> store = cluster.nodes().get(0).store("notes", Codec.utf8(), Reconciler.siblings());
             Context seen = store.put("k", "v", Context.none()).context();
 
             assertThatThrownBy(() -> store.put("k", null, seen)).hasMessage("value");

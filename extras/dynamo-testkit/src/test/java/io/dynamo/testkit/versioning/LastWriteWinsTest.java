@@ -251,25 +251,6 @@ class LastWriteWinsTest {
         }
     }
 
-    /** Without the mode lww all blind writes stay, and the reader picks the last one. */
-    @Test
-    void siblings_clockWasFarAhead_readersSeeLaterBlindWrites() {
-        try (TestCluster cluster = TestCluster.unstarted(3)) {
-            cluster.setClock("b", Duration.ofDays(30));
-            List.of("a", "b", "c").forEach(id -> cluster.start(id));
-            cluster.link();
-            store(cluster, "b").put("k", "future", Context.none(), Option.w(3));
-            cluster.setClock("b", Duration.ZERO);
-            cluster.restart("b");
-
-            for (String node : List.of("a", "b", "c")) {
-                store(cluster, node).put("k", "by " + node, Context.none());
-                repair(cluster);
-                assertThat(store(cluster, "a").get("k", Option.r(3)).value()).contains("by " + node);
-            }
-        }
-    }
-
     /** The writer had seen only the version from the future. That version stays replaced, and the unseen one wins. */
     @Test
     void lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives() {
@@ -309,6 +290,28 @@ class LastWriteWinsTest {
             assertThat(store(cluster, "c").get("k").value()).isEmpty();
             store(cluster, "c").put("k", "two", Context.none());
             assertThat(store(cluster, "a").get("k").value()).contains("two");
+        }
+    }
+
+    /** Otherwise each blind put would add a sibling that no read shows, until the key is full. */
+    @Test
+    void lastWriteWins_onAStoreThatKeepsSiblings_refused() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            assertThatThrownBy(() -> store(cluster, "a"))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("set stores.notes.mode = lww");
+        }
+    }
+
+    @Test
+    void lww_openedWithoutAReconciler_takesAnyNumberOfBlindPuts() {
+        try (TestCluster cluster = TestCluster.of(1, LWW)) {
+            Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT);
+            for (int put = 1; put <= 101; put++) {
+                store.put("k", "value " + put, Context.none());
+            }
+
+            assertThat(store.get("k").siblings()).containsExactly("value 101");
         }
     }
 
