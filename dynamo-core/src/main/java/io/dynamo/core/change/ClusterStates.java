@@ -18,6 +18,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
@@ -179,10 +180,26 @@ public final class ClusterStates {
             removed();
             return;
         }
+        warnOfIgnoredSettings();
         if (current.number() > 0) {
             isBusy = true;
             copy(current);
             settle(current.phase() == Phase.STABLE);
+        }
+    }
+
+    private void warnOfIgnoredSettings() {
+        NodeSettings.Member wanted = services.settings().self();
+        Member known = current.member(services.id());
+        if (known != null && (known.weight() != wanted.weight() || !known.zone().equals(wanted.zone()))) {
+            LOG.warn(
+                    "node {}: ignores node.weight = {} and node.zone = \"{}\", as it joined with {} and \"{}\": to change"
+                            + " them, let it leave and join again",
+                    services.id(),
+                    wanted.weight(),
+                    wanted.zone(),
+                    known.weight(),
+                    known.zone());
         }
     }
 
@@ -200,6 +217,8 @@ public final class ClusterStates {
         PeerLink link = links.get(from);
         if (message instanceof JoinRequest request) {
             joins.answer(from, request);
+        } else if (message instanceof Greeting greeting) {
+            joins.greet(greeting);
         } else if (message instanceof ClusterStateMessage state) {
             learn(from, state);
         } else if (message instanceof Ballot ballot) {

@@ -13,8 +13,10 @@ import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -70,8 +72,32 @@ final class JoinRequestHandler {
         } else if (isIn(current, from)) {
             readmit(from, request);
         } else {
-            admit(from, request);
+            List<PeerLink> unproven = links.all().stream()
+                    .filter(link -> link.isLinked()
+                            && !link.isRemoved()
+                            && !request.greetedBy().contains(link.id()))
+                    .toList();
+            if (unproven.isEmpty()) {
+                admit(from, request);
+            } else {
+                askToGreet(unproven, new Greeting(request.address()));
+            }
         }
+    }
+
+    /** Writes would wait for a member that cannot be reached. So each member that is up greets a node before it joins. */
+    private void askToGreet(List<PeerLink> members, Greeting greeting) {
+        for (PeerLink member : members) {
+            if (member.isSelf()) {
+                greet(greeting);
+            } else {
+                member.send(greeting);
+            }
+        }
+    }
+
+    void greet(Greeting greeting) {
+        send(greeting.joiner(), greeting);
     }
 
     /** Returns why a node cannot join; empty if it can. */
@@ -179,7 +205,7 @@ final class JoinRequestHandler {
         }
     }
 
-    private void send(Address to, ClusterStateMessage message) {
+    private void send(Address to, Message.Notice message) {
         links.transport().send(to, new MessageFrame(new Envelope(services.id(), 0, 0, 0, ANSWER, 0, message)));
     }
 }

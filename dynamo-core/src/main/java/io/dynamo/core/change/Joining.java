@@ -12,6 +12,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
@@ -21,6 +22,8 @@ import io.dynamo.spi.Frame;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.Transport;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,9 @@ public final class Joining implements Transport.Receiver {
     private static final int ROUNDS_AFTER_A_HEARTBEAT = 28;
 
     private static final int ROUNDS_UNTIL_LOGGED = 20;
+    /** As many as a cluster may have members. */
+    private static final int GREETINGS_MAX = 1_000;
+
     private static final int FRAMES_MAX = 256;
 
     private final NodeRuntime runtime;
@@ -51,6 +57,7 @@ public final class Joining implements Transport.Receiver {
     private final Transport transport;
     private final int directory;
     private final Founding founding;
+    private final Set<String> greetedBy = new TreeSet<>();
     private final Lane lane;
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
     // The state of members that call this node one of theirs, although no seed does.
@@ -168,7 +175,8 @@ public final class Joining implements Transport.Receiver {
                 self.zone(),
                 SharedSettings.of(settings),
                 directory,
-                JoinProof.of(settings.cluster(), settings.nodeId()));
+                JoinProof.of(settings.cluster(), settings.nodeId()),
+                List.copyOf(greetedBy));
     }
 
     private void send(Address to, Message.Notice message) {
@@ -187,6 +195,8 @@ public final class Joining implements Transport.Receiver {
                 onState(message, envelope.request() == JoinRequestHandler.ANSWER);
             } else if (envelope.message() instanceof SeedProbe probe) {
                 onProbe(envelope.from(), probe);
+            } else if (envelope.message() instanceof Greeting && greetedBy.size() < GREETINGS_MAX) {
+                greetedBy.add(envelope.from());
             } else if (envelope.message() instanceof Handshake) {
                 roundsToListen = ROUNDS_AFTER_A_HEARTBEAT;
             }

@@ -14,6 +14,7 @@ import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
+import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
@@ -135,6 +136,14 @@ final class MembershipCodec {
                     in -> bounded(in, in.getJoin()),
                     MembershipCodec::decode),
             Row.of(
+                    MessageCase.GREETING,
+                    Greeting.class,
+                    (out, greeting) -> out.setGreeting(Wire.Greeting.newBuilder()
+                            .setHost(greeting.joiner().host())
+                            .setPort(greeting.joiner().port())),
+                    Wire.Envelope::getGreeting,
+                    in -> new Greeting(address(in.getHost(), in.getPort()))),
+            Row.of(
                     MessageCase.SEED_PROBE,
                     SeedProbe.class,
                     (out, probe) -> out.setSeedProbe(Wire.SeedProbe.newBuilder()
@@ -239,6 +248,7 @@ final class MembershipCodec {
                 .setZone(join.zone())
                 .addAllSettings(map(join.settings(), MembershipCodec::encode))
                 .setDirectory(join.directory())
+                .addAllGreetedBy(join.greetedBy())
                 .setProof(wrap(join.proof()));
     }
 
@@ -250,7 +260,8 @@ final class MembershipCodec {
                 checked("zone", in.getZone()),
                 map(in.getSettingsList(), MembershipCodec::decode),
                 in.getDirectory(),
-                in.getProof().toByteArray());
+                in.getProof().toByteArray(),
+                List.copyOf(in.getGreetedByList()));
     }
 
     private static Wire.Setting encode(Handshake.Setting setting) {

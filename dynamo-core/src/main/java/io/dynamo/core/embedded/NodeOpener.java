@@ -259,7 +259,8 @@ final class NodeOpener {
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
         return "none of " + seeds + " (cluster.seeds) let it join, nor did all of them start and found a cluster"
-                + (problem.isEmpty() ? "" : " (" + problem + ")");
+                + (problem.isEmpty() ? "" : " (" + problem + ")")
+                + "; each member that is up must reach this node at " + endpoint.address();
     }
 
     /** A node is reached at the address that was bound, unless it names a port of its own. */

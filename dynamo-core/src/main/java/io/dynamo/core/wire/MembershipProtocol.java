@@ -212,6 +212,7 @@ public final class MembershipProtocol {
      * @param settings its settings that must be equal on all nodes
      * @param directory identifies its data directory: one that was removed does not return
      * @param proof shows that the sender knows the secret of the cluster
+     * @param greetedBy the members whose {@link Greeting} has arrived
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record JoinRequest(
@@ -221,8 +222,16 @@ public final class MembershipProtocol {
             String zone,
             List<Handshake.Setting> settings,
             int directory,
-            byte[] proof)
+            byte[] proof,
+            List<String> greetedBy)
             implements Message.Notice {}
+
+    /**
+     * Shows a node that asks to join that the sender reaches it. Sent to a member, it asks that member to do the same.
+     *
+     * @param joiner the address of that node
+     */
+    public record Greeting(Address joiner) implements Message.Notice {}
 
     /**
      * Tells a seed that the sender has no cluster. A seed that has none either answers with the same message about

@@ -13,6 +13,7 @@ public sealed interface Message {
                     MembershipProtocol.Ballot,
                     MembershipProtocol.BallotResponse,
                     MembershipProtocol.JoinRequest,
+                    MembershipProtocol.Greeting,
                     MembershipProtocol.SeedProbe {}
 
     /** A message that the lane of one partition serves. Its id and its timeout are in the {@link Envelope}. */

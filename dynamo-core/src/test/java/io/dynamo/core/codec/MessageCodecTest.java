@@ -26,6 +26,7 @@ import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
+import io.dynamo.core.wire.MembershipProtocol.Greeting;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
@@ -183,9 +184,11 @@ class MessageCodecTest {
                         "z",
                         List.of(new Handshake.Setting("quorum.n", "3")),
                         -7,
-                        new byte[] {1, 2}),
+                        new byte[] {1, 2},
+                        List.of("a", "b")),
                 new SeedProbe(
-                        new JoinRequest("shop", new Address("host", 7101), 1, "", List.of(), 7, new byte[] {1}),
+                        new JoinRequest(
+                                "shop", new Address("host", 7101), 1, "", List.of(), 7, new byte[] {1}, List.of()),
                         "[host:7101]",
                         "host:7101",
                         true),
@@ -338,6 +341,7 @@ class MessageCodecTest {
                 new CompareTreesRequest(255, 1, List.of(), true),
                 new RangeRequest("carts", 255, KEY),
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
+                new Greeting(new Address("host", 7101)),
                 new SizeRequest(255),
                 new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000)), 5_000_000));
     }

@@ -42,6 +42,26 @@ class ChangeLogIT {
         }
     }
 
+    @Test
+    @Tag("deep")
+    void changedZone_isSaidToBeIgnored() {
+        try (LocalCluster cluster = DynamoNode.local(2, DynamoConfig.empty().with("transport.type", "grpc"));
+                CapturedLog log = new CapturedLog("io.dynamo.core")) {
+            String seed = cluster.node("a").admin().members().members().get(0).address();
+            cluster.kill("b");
+
+            DynamoNode.open(DynamoConfig.empty()
+                            .with("node.id", "b")
+                            .with("node.zone", "west")
+                            .with("transport.grpc.port", 0)
+                            .with("cluster.seeds.0", seed))
+                    .close();
+
+            assertThat(log.warnings())
+                    .anyMatch(line -> line.contains("ignores node.weight = 1 and node.zone = \"west\""));
+        }
+    }
+
     private static void putLongValue(DynamoNode node) {
         node.store("notes", Codec.bytes(), Reconciler.siblings()).put("long", new byte[1_000_000], Context.none());
     }

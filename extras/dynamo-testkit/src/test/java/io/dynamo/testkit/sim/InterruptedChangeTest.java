@@ -113,6 +113,19 @@ class InterruptedChangeTest extends GrowingCluster {
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
     }
 
+    @Test
+    void join_ofANodeThatOneMemberCannotReach_beginsOnlyWhenItCan() {
+        open(3, 3);
+        cluster.join();
+        cluster.cut("c", "d");
+        cluster.run(SECOND.multipliedBy(15));
+        assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
+
+        cluster.mendLinks();
+        cluster.run(SECOND.multipliedBy(15));
+        assertThat(cluster.members().latest().voters()).containsExactly("a", "b", "c", "d");
+    }
+
     /** The member may leave only if its successor takes over. */
     @Test
     void replace_whoseSuccessorIsRemoved_keepsTheOldMember() {
