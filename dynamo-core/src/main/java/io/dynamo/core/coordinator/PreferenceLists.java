@@ -37,12 +37,16 @@ final class PreferenceLists {
         }
     }
 
-    /** Adds the lists of another routing table; returns false if it is the current one. */
+    /**
+     * Puts the lists of another routing table in place of all but the first; returns false if it is the current one. A
+     * next owner that is no longer one would never answer.
+     */
     boolean follow(RoutingTable now) {
         if (now == routing) {
             return false;
         }
         routing = now;
+        lists.subList(1, lists.size()).clear();
         add();
         return true;
     }

@@ -196,6 +196,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
             giveUp();
             return;
         }
+        if (lists.all().size() > 1) {
+            var unused = askNewOwners();
+        }
         isAsking = true;
         if (againNanos() > 0 && nowNanos - lastAskNanos >= againNanos()) {
             askAgain(nowNanos);
