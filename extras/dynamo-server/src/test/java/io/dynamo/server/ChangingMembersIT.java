@@ -134,10 +134,10 @@ class ChangingMembersIT {
         leave(cluster, more);
     }
 
-    /** No change ends while a member is down, so the two are sure to overlap. */
+    /** No change ends while a member is down, so the two are sure to overlap. Until the join, the leave goes below N. */
     private static void leaveDuringAJoin(Processes cluster, ClusterAdmin admin) {
         cluster.kill("b");
-        CompletionStage<?> left = admin.change(MemberChange.leave("b"));
+        CompletionStage<?> left = admin.change(MemberChange.leave("b").forced());
         awaitMember(admin, Member::isLeaving);
         cluster.join("g", "g", "c");
         awaitMember(admin, member -> member.id().equals("g"));

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs nodes with your own settings and storage engines in virtual time, on a network without faults. Unlike
- * {@link SimulatedCluster} it shortens no interval, so that it shows what weeks do to a real engine.
+ * Runs nodes with your own settings and storage engines in virtual time, on a network that is calm at first.
+ * Unlike {@link SimulatedCluster} it shortens no interval, so that it shows what weeks do to a real engine.
  *
  * <p>A node's address is {@code virtual:PORT}. Use the asynchronous stores of the nodes: a blocking call fails.
  *
@@ -77,6 +77,32 @@ public final class VirtualHosts {
     /** Stops the node on a port cleanly, even one that has not found its cluster, and closes its engine. */
     public void stop(int port) {
         Objects.requireNonNull(stops.remove(port), "no node runs on this port").run();
+    }
+
+    /** Changes the delays and losses of frames, and mends all cuts. */
+    public void network(SimulationProfile.Network profile) {
+        network.heal();
+        network.become(profile);
+    }
+
+    /** Drops all frames between two ports for a time. */
+    public void cut(int port, int otherPort, Duration time) {
+        network.cut(port, otherPort);
+        network.cut(otherPort, port);
+        after(time, () -> {
+            network.mend(port, otherPort);
+            network.mend(otherPort, port);
+        });
+    }
+
+    /** Runs a task when some virtual time has passed. The task itself must not let time pass. */
+    public void after(Duration delay, Runnable task) {
+        scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
+    }
+
+    /** {@return the number of events so far} */
+    public long events() {
+        return scheduler.happened();
     }
 
     /** {@return the virtual time since the start} */

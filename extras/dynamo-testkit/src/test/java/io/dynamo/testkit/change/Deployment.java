@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 /** Runs nodes as an operator does: each from its configuration, on a port and an engine that a test chooses. */
 final class Deployment {
 
+    static final int PARTITIONS = 8;
+
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     final Map<String, TestEngine> engines = new TreeMap<>();
@@ -47,7 +49,7 @@ final class Deployment {
     }
 
     CompletableFuture<DynamoNode> start(String id, int port, String... settings) {
-        DynamoConfig config = DynamoConfig.empty().with("node.id", id).with("cluster.partitions", 8);
+        DynamoConfig config = DynamoConfig.empty().with("node.id", id).with("cluster.partitions", PARTITIONS);
         for (int i = 0; i < seeds.length; i++) {
             config = config.with("cluster.seeds." + i, "virtual:" + seeds[i]);
         }
@@ -79,6 +81,11 @@ final class Deployment {
 
     List<String> running() {
         return List.copyOf(nodes.keySet());
+    }
+
+    /** Returns the running nodes that have found their cluster. */
+    List<String> open() {
+        return running().stream().filter(id -> nodes.get(id).isDone()).toList();
     }
 
     DynamoNode node(String id) {

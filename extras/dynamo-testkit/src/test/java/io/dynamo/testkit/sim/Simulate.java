@@ -1,6 +1,9 @@
 package io.dynamo.testkit.sim;
 
+import io.dynamo.testkit.change.Operators;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,8 +72,10 @@ final class Simulate {
             throw new IllegalArgumentException(
                     "--seeds = '" + seeds + "'; allowed: one seed, or a range such as 1..2000");
         }
-        if (!Simulation.profiles().contains(profile)) {
-            throw new IllegalArgumentException("--profile = " + profile + "; allowed: " + Simulation.profiles());
+        List<String> profiles = new ArrayList<>(Simulation.profiles());
+        profiles.add(Operators.PROFILE);
+        if (!profiles.contains(profile)) {
+            throw new IllegalArgumentException("--profile = " + profile + "; allowed: " + profiles);
         }
         long first = Long.parseLong(range.group(1));
         long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
@@ -85,11 +90,18 @@ final class Simulate {
         progress();
         for (long seed : summary.broken()
                 .subList(0, Math.min(STORIES_MAX, summary.broken().size()))) {
-            err.println("looking for the smallest list of steps that breaks seed " + seed);
-            out.println(FailureReport.of(seed, arguments.profile()));
+            out.println(story(seed));
         }
         out.println("seeds " + seeds + " violations " + summary.broken().size() + " hash " + summary.hash());
         return summary.broken().isEmpty() ? 0 : 1;
+    }
+
+    private String story(long seed) {
+        if (arguments.profile().equals(Operators.PROFILE)) {
+            return "seed " + seed + "\n" + Operators.run(seed).timelines();
+        }
+        err.println("looking for the smallest list of steps that breaks seed " + seed);
+        return FailureReport.of(seed, arguments.profile());
     }
 
     private void done(Simulation.Report report) {
