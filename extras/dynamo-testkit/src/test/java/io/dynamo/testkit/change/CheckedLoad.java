@@ -123,8 +123,10 @@ final class CheckedLoad {
         return StoredKey.of("notes", key.getBytes(StandardCharsets.UTF_8), Deployment.PARTITIONS);
     }
 
+    /** Members recognize an old backup by the synced writes that it lacks. */
     private void write(String through, String key) {
-        onSuccess(cluster.notes(through).put(key, "value", Context.none(), Option.w(copies)), result -> {
+        Option synced = Option.durable(cluster.isInMemory ? 0 : copies);
+        onSuccess(cluster.notes(through).put(key, "value", Context.none(), Option.w(copies), synced), result -> {
             recent.add(key);
             if (result.hinted().isEmpty()) {
                 visible.add(key);

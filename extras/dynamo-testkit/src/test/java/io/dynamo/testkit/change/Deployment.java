@@ -29,10 +29,10 @@ final class Deployment {
     final Map<String, TestEngine> engines = new TreeMap<>();
     final Map<String, Integer> ports = new TreeMap<>();
     final List<String> written = new ArrayList<>();
+    final boolean isInMemory;
     private final Map<String, CompletableFuture<DynamoNode>> nodes = new TreeMap<>();
     private final VirtualHosts hosts;
     private final String name;
-    private final boolean isInMemory;
     private int[] seeds = {};
 
     /** The name begins the keys that it writes. The nodes of all deployments have the same {@code cluster.name}. */

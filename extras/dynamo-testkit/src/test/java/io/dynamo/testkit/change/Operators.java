@@ -69,6 +69,7 @@ public final class Operators {
         try {
             run.makeMistakes();
         } catch (AssertionError | RuntimeException e) {
+            run.note("the violation");
             violations = List.of(e.toString().replaceAll("\\s+", " "));
         }
         long events = run.hosts.events();
