@@ -237,10 +237,10 @@ public final class ClusterStates {
     private void learn(String from, ClusterStateMessage message) {
         PeerLink link = links.get(from);
         NodeSettings.Cluster cluster = services.settings().cluster();
-        // As with a joining node, a client certificate is not enough.
-        boolean isProven =
-                (cluster.hasOwnSecret() || !all.transport().isAuthenticated()) && JoinProof.isSigned(cluster, message);
-        if (!message.cluster().equals(cluster.name()) || !message.refusal().isEmpty() || link == null && !isProven) {
+        boolean isTrusted = link != null || JoinProof.isProven(cluster, all.transport(), message);
+        if (!isTrusted
+                || !message.cluster().equals(cluster.name())
+                || !message.refusal().isEmpty()) {
             return;
         }
         try {

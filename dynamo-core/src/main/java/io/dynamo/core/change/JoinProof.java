@@ -2,6 +2,7 @@ package io.dynamo.core.change;
 
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.spi.Transport;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -17,6 +18,16 @@ final class JoinProof {
     private static final String ALGORITHM = "HmacSHA256";
 
     private JoinProof() {}
+
+    /** Returns whether proofs are worthless: with TLS but without a configured secret, any client could make them. */
+    static boolean lacksSecret(Cluster cluster, Transport transport) {
+        return transport.isAuthenticated() && !cluster.hasOwnSecret();
+    }
+
+    /** Returns whether a state counts although it does not come from a member. */
+    static boolean isProven(Cluster cluster, Transport transport, ClusterStateMessage message) {
+        return !lacksSecret(cluster, transport) && isSigned(cluster, message);
+    }
 
     /** Returns the proof of a node, which no other node can use. */
     static byte[] of(Cluster cluster, String node) {

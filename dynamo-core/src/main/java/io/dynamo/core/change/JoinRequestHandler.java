@@ -112,7 +112,7 @@ final class JoinRequestHandler {
         if (!request.cluster().equals(cluster.name())) {
             return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there";
         }
-        if (!isMember && links.transport().isAuthenticated() && !cluster.hasOwnSecret()) {
+        if (!isMember && JoinProof.lacksSecret(cluster, links.transport())) {
             return NEEDS_SECRET;
         }
         if (!JoinProof.isOf(cluster, from, request.proof())) {
@@ -122,8 +122,9 @@ final class JoinRequestHandler {
         if (!differences.isEmpty()) {
             return "different configuration: " + String.join("; ", differences);
         }
-        if (!reachesEachOther(request.address())) {
-            return "node " + services.id() + " is known as " + own() + ", and this one as " + request.address()
+        Address own = states.ownAddress();
+        if (own.isLoopback() != request.address().isLoopback()) {
+            return "node " + services.id() + " is known as " + own + ", and this one as " + request.address()
                     + ": a loopback address works only if all nodes have one";
         }
         if (!isMember
@@ -134,15 +135,6 @@ final class JoinRequestHandler {
                     + " a second cluster: give all nodes the same cluster.seeds, at least two, or use a disk";
         }
         return "";
-    }
-
-    private boolean reachesEachOther(Address other) {
-        return other.isLoopback() == own().isLoopback();
-    }
-
-    private Address own() {
-        Member self = states.current().member(services.id());
-        return self == null ? new Address("unknown", 0) : self.address();
     }
 
     private static boolean isIn(ClusterState state, String id) {

@@ -141,9 +141,7 @@ public final class Joining implements Transport.Receiver {
 
     private void found() {
         List<Member> founders = founding.founders();
-        boolean isUnproven = founders.size() > 1
-                && transport.isAuthenticated()
-                && !settings.cluster().hasOwnSecret();
+        boolean isUnproven = founders.size() > 1 && JoinProof.lacksSecret(settings.cluster(), transport);
         String obstacle =
                 isUnproven ? JoinRequestHandler.NEEDS_SECRET : founding.obstacle(first(founders.subList(0, 1)));
         if (obstacle.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.dynamo.core.change;
 
-import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState.Member;
@@ -51,8 +50,7 @@ public final class NoticeFilter {
 
     /** This node may have missed that join. The proof is the same as for a join: the secret, and another directory. */
     private boolean hasJoinedAgain(String id, ClusterStateMessage message) {
-        NodeSettings.Cluster cluster = services.settings().cluster();
-        if ((links.transport().isAuthenticated() && !cluster.hasOwnSecret()) || !JoinProof.isSigned(cluster, message)) {
+        if (!JoinProof.isProven(services.settings().cluster(), links.transport(), message)) {
             return false;
         }
         try {

@@ -77,9 +77,4 @@ record ReplicaPlan(Peer[] peers, int targets) {
         Arrays.sort(sorted, 0, targets, order);
         return new ReplicaPlan(sorted, targets);
     }
-
-    /** Returns the ids of the targets. */
-    List<String> targetIds() {
-        return Arrays.stream(peers, 0, targets).map(Peer::id).toList();
-    }
 }
