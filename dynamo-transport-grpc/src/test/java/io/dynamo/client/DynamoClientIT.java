@@ -211,6 +211,6 @@ class DynamoClientIT {
         DynamoConfig other = DynamoConfig.of(Map.of("client.seeds", nodes.seed("a"), "client.cluster", "shop"));
         assertThatThrownBy(() -> DynamoClient.connect(other))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("belongs to cluster \"dynamo\"");
+                .hasMessageContaining("belongs to cluster \"dynamo/");
     }
 }

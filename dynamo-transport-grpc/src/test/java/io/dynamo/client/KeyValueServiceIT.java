@@ -250,7 +250,7 @@ class KeyValueServiceIT {
     @Test
     void ring_matchesLocate_andIsOmittedIfKnown() {
         RingResponse ring = admin.ring(RingRequest.getDefaultInstance());
-        assertThat(ring.getCluster()).isEqualTo("dynamo");
+        assertThat(ring.getCluster()).matches("dynamo/[0-9a-f]{16}");
         assertThat(ring.getNode()).isEqualTo("a");
         assertThat(ring.getPartitionsCount()).isEqualTo(256);
         assertThat(ring.getMembersList()).extracting("port").contains(nodes.port("a"), nodes.port("c"));
@@ -386,7 +386,7 @@ class KeyValueServiceIT {
                 .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
                     assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
                     assertThat(e.getStatus().getDescription())
-                            .contains("cluster = \"shop\"; this node belongs to cluster \"dynamo\"");
+                            .contains("cluster = \"shop\"; this node belongs to cluster \"dynamo/");
                     assertThat(said(e).getKind()).isEqualTo(Failure.Kind.KIND_CLUSTER);
                 });
     }

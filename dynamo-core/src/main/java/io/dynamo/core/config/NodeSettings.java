@@ -1,5 +1,6 @@
 package io.dynamo.core.config;
 
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a node.
@@ -36,8 +38,8 @@ public record NodeSettings(
      * @param members this node; if the cluster is preset, all its first members
      * @param readyTimeout how long opening a node waits for a quorum of members
      * @param seeds the nodes that this one asks for its cluster
-     * @param isPreset whether a program that starts all first members has named them, as a local cluster or a simulation
-     *     does; such a cluster is not founded, and has no id
+     * @param preset the origin, if a program that starts all first members has named them, as a local cluster or a
+     *     simulation does; null if the seeds found the cluster
      */
     public record Cluster(
             String name,
@@ -46,16 +48,15 @@ public record NodeSettings(
             List<Member> members,
             Duration readyTimeout,
             List<Address> seeds,
-            boolean isPreset) {
+            @Nullable Origin preset) {
 
-        /** Creates a preset cluster. */
-        public Cluster(String name, String secret, int partitions, List<Member> members, Duration readyTimeout) {
-            this(name, secret, partitions, members, readyTimeout, List.of(), true);
+        public boolean isPreset() {
+            return preset != null;
         }
 
         /** Returns the same cluster for a node that joins it. */
         public Cluster joining(List<Address> others) {
-            return new Cluster(name, secret, partitions, members, readyTimeout, others, false);
+            return new Cluster(name, secret, partitions, members, readyTimeout, others, null);
         }
 
         /** Returns the secret of a cluster without a configured one. It can be derived from the name of the cluster. */
@@ -77,15 +78,15 @@ public record NodeSettings(
         }
 
         /** Returns the same cluster with preset first members. */
-        public Cluster preset(List<Member> first) {
-            return new Cluster(name, secret, partitions, first, readyTimeout);
+        public Cluster preset(List<Member> first, Origin origin) {
+            return new Cluster(name, secret, partitions, first, readyTimeout, List.of(), origin);
         }
 
         /** Returns the same cluster for a node that is reached at another address. */
         public Cluster at(Address address) {
             Member self = members.get(0);
             List<Member> moved = List.of(new Member(self.id(), address, self.weight(), self.zone()));
-            return new Cluster(name, secret, partitions, moved, readyTimeout, seeds, isPreset);
+            return new Cluster(name, secret, partitions, moved, readyTimeout, seeds, preset);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.datadir;
 
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,8 @@ public final class NodeIdentity {
 
     private static final String DIRECTORY = "directory";
     private static final String FORMAT = "format";
+    private static final String CLUSTER_ID = "preset.id";
+    private static final String TOKEN_KEY = "preset.token-key";
     /** Incremented with every change to the stored data, including the digest function. No other format is read. */
     private static final String CURRENT_FORMAT = "1";
 
@@ -65,11 +69,22 @@ public final class NodeIdentity {
         wanted.put(DIRECTORY, HexFormat.of().formatHex(directory));
         wanted.put(FORMAT, CURRENT_FORMAT);
         wanted.putAll(StoredPlacement.of(settings));
+        Origin preset = settings.cluster().preset();
+        if (preset != null && preset.id() != 0) {
+            wanted.put(CLUSTER_ID, Long.toString(preset.id()));
+            wanted.put(TOKEN_KEY, preset.tokenKey());
+        }
         WriteBatch first = put(wanted);
         if (settings.cluster().members().size() > 1) {
             RecoveryState.putUnknown(first);
         }
         return write(engine, first, directory);
+    }
+
+    /** Returns the origin of the preset cluster in which the directory was first used, or {@link Origin#NONE}. */
+    static Origin origin(MetaStore meta) {
+        Map<String, String> identity = parse(Objects.requireNonNullElse(meta.get(MetaKey.IDENTITY), new byte[0]));
+        return new Origin(Long.parseLong(identity.getOrDefault(CLUSTER_ID, "0")), identity.getOrDefault(TOKEN_KEY, ""));
     }
 
     private static WriteBatch put(Map<String, String> identity) {

@@ -5,12 +5,13 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The cluster state in a data directory. State 0 of a preset cluster follows from the settings, and is not stored. */
+/** The cluster state in a data directory. State 0 of a preset cluster follows from its origin and the settings, and is not stored. */
 public final class StoredClusterState {
 
     private StoredClusterState() {}
@@ -24,7 +25,7 @@ public final class StoredClusterState {
     public static ClusterState read(MetaStore meta, NodeSettings settings) {
         byte[] bytes = meta.get(MetaKey.CLUSTER_STATE);
         try {
-            return bytes == null ? first(settings) : ClusterStateCodec.decode(bytes);
+            return bytes == null ? first(meta, settings) : ClusterStateCodec.decode(bytes);
         } catch (IllegalArgumentException e) {
             throw new StorageException(String.valueOf(e.getMessage()), e);
         }
@@ -42,12 +43,16 @@ public final class StoredClusterState {
                 ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
-    private static ClusterState first(NodeSettings settings) {
+    private static ClusterState first(MetaStore meta, NodeSettings settings) {
+        Origin origin = Origin.NONE.equals(settings.cluster().preset()) ? Origin.NONE : NodeIdentity.origin(meta);
         List<Member> members = settings.cluster().members().stream()
                 .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
                 .toList();
-        return ClusterState.first(
-                members, settings.cluster().partitions(), settings.store("").n());
+        return ClusterState.founded(
+                origin,
+                members,
+                settings.cluster().partitions(),
+                settings.store("").n());
     }
 
     /** Returns a batch that stores a state. */

@@ -8,6 +8,7 @@ import io.dynamo.api.MemberChange;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.spi.StorageEngine;
@@ -39,9 +40,11 @@ final class EmbeddedCluster implements LocalCluster {
     private final DynamoConfig config;
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new CopyOnWriteArrayList<>();
-    private final Map<String, StorageEngine> memories = new TreeMap<>();
+    // The open engines that no node will close: those in memory, and those of nodes that are about to start.
+    private final Map<String, StorageEngine> kept = new TreeMap<>();
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
+    private Origin origin = Origin.NONE;
 
     private EmbeddedCluster(int founders, DynamoConfig config) {
         this.founders = founders;
@@ -78,6 +81,7 @@ final class EmbeddedCluster implements LocalCluster {
                 endpoints.add(endpoint);
                 members.add(new Member(opener.settings().nodeId(), endpoint.address(), 1, ""));
             }
+            origin = origin(openers);
             for (int i = 0; i < nodes; i++) {
                 start(openers.get(i), endpoints.get(i));
             }
@@ -87,6 +91,19 @@ final class EmbeddedCluster implements LocalCluster {
             throw e;
         }
         running.values().forEach(this::awaitReady);
+    }
+
+    /** Returns the origin that the nodes have stored, or a new one if all their directories are empty. */
+    private Origin origin(List<NodeOpener> openers) {
+        for (NodeOpener opener : openers) {
+            StorageEngine engine = opener.openEngine();
+            kept.put(opener.settings().nodeId(), engine);
+            Origin stored = opener.origin(engine);
+            if (!stored.equals(Origin.NONE)) {
+                return stored;
+            }
+        }
+        return openers.get(0).drawOrigin();
     }
 
     private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint) {
@@ -101,20 +118,19 @@ final class EmbeddedCluster implements LocalCluster {
         return node;
     }
 
-    /** Opens the storage of a node, or returns the engine that it has kept in memory. */
+    /** Opens the storage of a node, unless it is open already. */
     private StorageEngine storage(String id, NodeOpener opener) {
-        StorageEngine kept = memories.get(id);
-        StorageEngine engine = kept != null ? kept : opener.openEngine();
+        StorageEngine engine = Objects.requireNonNullElseGet(kept.remove(id), opener::openEngine);
         if (!engine.isInMemory()) {
             return engine;
         }
-        memories.put(id, engine);
+        kept.put(id, engine);
         return new CloseShieldStorageEngine(engine);
     }
 
     /** Returns the settings with the addresses that were bound. */
     private NodeSettings withMembers(NodeSettings settings) {
-        return settings.with(settings.cluster().preset(configured(settings.nodeId())));
+        return settings.with(settings.cluster().preset(configured(settings.nodeId()), origin));
     }
 
     /** Returns the members that a node is configured with. A founder that has seen no change knows its cluster by them. */
@@ -305,6 +321,6 @@ final class EmbeddedCluster implements LocalCluster {
     public void close() {
         running.values().forEach(EmbeddedNode::close);
         running.clear();
-        memories.values().forEach(StorageEngine::close);
+        kept.values().forEach(StorageEngine::close);
     }
 }

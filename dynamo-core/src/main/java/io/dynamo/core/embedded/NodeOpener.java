@@ -11,8 +11,10 @@ import io.dynamo.core.config.PluginSelection;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
+import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.internal.SystemRuntime;
@@ -191,6 +193,19 @@ final class NodeOpener {
         }
     }
 
+    /** Returns the origin of the cluster that an engine has served; {@link Origin#NONE} if it is new. */
+    Origin origin(StorageEngine engine) {
+        try {
+            return StoredClusterState.read(new MetaStore(engine), settings).origin();
+        } catch (StorageException e) {
+            throw unusable(e);
+        }
+    }
+
+    Origin drawOrigin() {
+        return Origin.draw(runtime.random("cluster"));
+    }
+
     private StorageFailedException unusable(StorageException e) {
         String remedy = e.isDamage() ? "; restore the files, or " + NodeCore.REPLACE_DIRECTORY : "";
         return new StorageFailedException(
@@ -218,14 +233,11 @@ final class NodeOpener {
         }
         ConfigWarnings.of(effective, engine.isInMemory())
                 .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
+        NodeSettings bound = withBoundAddress(effective, endpoint.address());
         try {
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
             CompletableFuture<NodeCore> started = NodeCore.start(
-                    withBoundAddress(effective, endpoint.address()),
-                    runtime,
-                    engine,
-                    endpoint,
-                    new NodeCore.Host(lanes, false, defaultDurability));
+                    bound, runtime, engine, endpoint, new NodeCore.Host(lanes, false, defaultDurability));
             NodeCore core = runtime.await(started, START_LIMIT.toNanos());
             runtime.onBroken(core::broken);
             EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));
@@ -235,7 +247,7 @@ final class NodeOpener {
             release(endpoint, engine);
             throw new IllegalStateException("interrupted while node " + settings.nodeId() + " was opening", e);
         } catch (TimeoutException e) {
-            String why = silence(endpoint, engine);
+            String why = silence(endpoint, engine, bound.self().address());
             release(endpoint, engine);
             throw new UnavailableException(
                     "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s");
@@ -249,7 +261,7 @@ final class NodeOpener {
     }
 
     /** Describes what a node that did not start in time was waiting for. */
-    private String silence(BoundTransport endpoint, StorageEngine engine) {
+    private String silence(BoundTransport endpoint, StorageEngine engine, Address own) {
         List<Address> seeds = settings.cluster().seeds();
         if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {
             return "its storage did not answer";
@@ -260,7 +272,7 @@ final class NodeOpener {
                 .collect(Collectors.joining("; "));
         return "none of " + seeds + " (cluster.seeds) let it join, nor did all of them start and found a cluster"
                 + (problem.isEmpty() ? "" : " (" + problem + ")")
-                + "; each member that is up must reach this node at " + endpoint.address();
+                + "; each member that is up must reach this node at " + own;
     }
 
     /** A node is reached at the address that was bound, unless it names a port of its own. */

@@ -138,12 +138,12 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Creates state 0 of a preset cluster from its members, Q and default N. All its nodes create the same one. */
+    /** Creates state 0 of a cluster without an id from its members, Q and default N. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
-        return founded(Origin.PRESET, members, partitions, n);
+        return founded(Origin.NONE, members, partitions, n);
     }
 
-    /** Creates state 0 of a cluster with a random id. */
+    /** Creates state 0 of a cluster. Nodes that have the same arguments create the same one. */
     public static ClusterState founded(Origin origin, List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
         return new ClusterState(
@@ -353,7 +353,7 @@ public final class ClusterState {
      * Returns whether reads move to other owners. Until all members know it, the owners stay the same, even if one
      * dies.
      */
-    private boolean isSwitching() {
+    public boolean isSwitching() {
         return phase == Phase.SWITCHING || isTurningBack();
     }
 
@@ -414,7 +414,7 @@ public final class ClusterState {
         return next == null ? owners : next;
     }
 
-    /** Returns the random id that the cluster drew when it was founded; 0 if it is preset. */
+    /** Returns the random id that the cluster drew when it was founded; 0 if it is simulated. */
     public long id() {
         return origin.id();
     }

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public record Origin(long id, String tokenKey) {
 
-    /** The origin of a preset cluster, whose nodes create their first state each by itself. */
-    static final Origin PRESET = new Origin(0, "");
+    /** The origin of a simulated cluster, which meets no other one. */
+    public static final Origin NONE = new Origin(0, "");
 
     public static Origin draw(RandomGenerator random) {
         long id = random.nextLong() | 1;

@@ -8,6 +8,7 @@ import io.dynamo.api.ConfigException;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
@@ -57,5 +58,22 @@ class LocalClusterTest {
         assertThatThrownBy(() -> DynamoNode.local(3, config))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("transport.type = nonesuch", "quorum.n = many");
+    }
+
+    @Test
+    void contextToken_isValidOnAllNodesOfItsCluster_andInNoOther() {
+        try (LocalCluster one = DynamoNode.local(2);
+                LocalCluster other = DynamoNode.local(1)) {
+            Context token =
+                    Context.fromToken(notes(one.node("a")).get("k").context().toToken());
+
+            notes(one.node("b")).put("k", "value", token);
+            assertThatThrownBy(() -> notes(other.node("a")).put("k", "value", token))
+                    .isInstanceOf(InvalidContextException.class);
+        }
+    }
+
+    private static Store<String> notes(DynamoNode node) {
+        return node.store("notes", Codec.utf8(), Reconciler.siblings());
     }
 }

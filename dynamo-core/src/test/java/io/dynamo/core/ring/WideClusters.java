@@ -20,6 +20,6 @@ public final class WideClusters {
         List<RingMember> onRing =
                 members.stream().limit(owners).map(Member::onRing).toList();
         return new ClusterState(
-                Origin.PRESET, new ConfiguredN(3), 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+                Origin.NONE, new ConfiguredN(3), 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 }

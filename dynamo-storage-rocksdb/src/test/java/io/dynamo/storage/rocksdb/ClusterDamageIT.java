@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
 import io.dynamo.api.StorageFailedException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,6 +33,20 @@ class ClusterDamageIT {
 
     @TempDir
     private Path directory;
+
+    @Test
+    @Tag("deep")
+    void localCluster_reopenedWithoutItsFirstDirectory_isTheSameCluster(@TempDir Path elsewhere) throws IOException {
+        String token;
+        try (NotesCluster cluster = new NotesCluster(directory, 3)) {
+            token = cluster.through("a").get("k").context().toToken();
+        }
+        Files.move(directory.resolve("a"), elsewhere.resolve("a"));
+
+        try (NotesCluster cluster = new NotesCluster(directory, 3)) {
+            cluster.through("a").put("k", new byte[1], Context.fromToken(token), Option.w(3));
+        }
+    }
 
     @Test
     @Tag("deep")

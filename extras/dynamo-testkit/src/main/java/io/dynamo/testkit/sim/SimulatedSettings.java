@@ -1,6 +1,7 @@
 package io.dynamo.testkit.sim;
 
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.spi.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,8 @@ final class SimulatedSettings {
         int siblingsMax = profile.bounds().siblingsMax();
         return new NodeSettings(
                 id,
-                new NodeSettings.Cluster("simulated", "secret", partitions(shape), members, JUDGED_WITHIN),
+                new NodeSettings.Cluster(
+                        "simulated", "secret", partitions(shape), members, JUDGED_WITHIN, List.of(), Origin.NONE),
                 new NodeSettings.Limits(
                         1 << 10,
                         1 << 20,

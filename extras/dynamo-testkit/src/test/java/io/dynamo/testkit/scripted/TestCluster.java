@@ -16,6 +16,7 @@ import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.RingMember;
@@ -118,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
         Transport transport = network.transport(id, FIRST_PORT + ids.indexOf(id));
         BoundTransport endpoint = new BoundTransport(transport);
         return NodeCore.start(
-                        read.with(read.cluster().preset(members)),
+                        read.with(read.cluster().preset(members, Origin.NONE)),
                         runtime,
                         engines.get(id),
                         endpoint,
