@@ -38,8 +38,8 @@ public interface ClusterAdmin {
     /**
      * Changes the cluster. Clients can read and write throughout. Repeating a command waits for the same change to
      * finish. A join begins when the new node is opened, with its own weight and zone; this method waits up to ten
-     * minutes for it. A change whose plan lists consequences is refused, unless it is {@linkplain MemberChange#forced
-     * forced}.
+     * minutes for it. A change whose plan lists consequences is refused. A departure can be
+     * {@linkplain MemberChange#forced forced}.
      *
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
      *     with an {@link IllegalArgumentException} if the change is not possible, or refused; with a
@@ -61,7 +61,7 @@ public interface ClusterAdmin {
      *     each other store
      * @param waitsFor the ids of the members that hold up the change: those that are down, or else those that still
      *     copy data or hand it off
-     * @param consequences the harm that a member's departure would do, one sentence each; only a plan has any
+     * @param consequences the harm that a departure or a larger N would do, one sentence each; only a plan has any
      */
     record Membership(
             long number,

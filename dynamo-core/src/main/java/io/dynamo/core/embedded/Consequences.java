@@ -1,6 +1,7 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.ClusterAdmin.Move;
+import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
@@ -17,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Lists the harm that a departure of members would do. A plan shows it, and only a forced change accepts it. */
+/** Lists the harm that a departure of members or a larger N would do. A plan shows it, and the change is refused. */
 final class Consequences {
 
     /** What a key takes besides its record: its digest, and the engine's bookkeeping for both. */
@@ -45,13 +46,13 @@ final class Consequences {
     private final List<String> sentences = new ArrayList<>();
     private final BitSet lost = new BitSet();
 
-    Consequences(NodeSettings settings, ClusterState before, ClusterState after, MemberChange change, Survey survey) {
+    Consequences(NodeSettings settings, ClusterState before, ClusterState after, ClusterChange change, Survey survey) {
         this.settings = settings;
         this.before = before;
         this.after = after;
         this.survey = survey;
-        this.removed = change.kind() == MemberChange.Kind.REMOVE
-                ? before.currentIds().stream().filter(change.nodes()::contains).toList()
+        this.removed = change instanceof MemberChange members && members.kind() == MemberChange.Kind.REMOVE
+                ? before.currentIds().stream().filter(members.nodes()::contains).toList()
                 : List.of();
         if (after != before) {
             removed.stream()

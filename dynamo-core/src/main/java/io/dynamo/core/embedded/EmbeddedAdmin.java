@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,25 +81,31 @@ final class EmbeddedAdmin implements ClusterAdmin {
                     Duration.ofSeconds(1)));
         }
 
-        return unlessClosed(preview(change)
+        return unlessClosed(preview(change, UnaryOperator.identity())
                 .thenApply(preview -> shown(preview, change))
                 .whenComplete((plan, failure) -> plans.decrementAndGet()));
     }
 
-    /** Computes the successor of the current state, and asks the members what it would mean for them. */
-    private CompletableFuture<Preview> preview(ClusterChange change) {
-        ClusterState before = core.membership().state();
+    /**
+     * Computes the successor of a state, and asks the members what it would mean for them.
+     *
+     * @param start returns that state, given the current one
+     */
+    private CompletableFuture<Preview> preview(ClusterChange change, UnaryOperator<ClusterState> start) {
         // Not on the caller's thread, which may be a network thread: choosing the next owners can take seconds.
-        return CompletableFuture.supplyAsync(
-                        () -> successor(before, change), core.runtime().callbacks())
-                .thenCompose(after -> (isDeparture(change) && after != before
-                                ? core.rollCall()
-                                : CompletableFuture.completedFuture(Collections.<String, Long>emptyMap()))
-                        .thenComposeAsync(
-                                free -> survey(after, free), core.runtime().callbacks())
-                        .thenApplyAsync(
-                                survey -> new Preview(before, after, survey),
-                                core.runtime().callbacks()));
+        Executor callbacks = core.runtime().callbacks();
+        ClusterState current = core.membership().state();
+        return CompletableFuture.supplyAsync(() -> start.apply(current), callbacks)
+                .thenComposeAsync(before -> preview(change, before, successor(before, change)), callbacks);
+    }
+
+    private CompletableFuture<Preview> preview(ClusterChange change, ClusterState before, ClusterState after) {
+        Executor callbacks = core.runtime().callbacks();
+        CompletableFuture<Map<String, Long>> free = mayHarm(change) && after != before
+                ? core.rollCall()
+                : CompletableFuture.completedFuture(Collections.emptyMap());
+        return free.thenComposeAsync(bytes -> survey(after, bytes), callbacks)
+                .thenApplyAsync(survey -> new Preview(before, after, survey), callbacks);
     }
 
     private CompletableFuture<Survey> survey(ClusterState after, Map<String, Long> freeBytes) {
@@ -114,20 +121,29 @@ final class EmbeddedAdmin implements ClusterAdmin {
     }
 
     private Membership shown(Preview preview, ClusterChange change) {
-        List<String> consequences = change instanceof MemberChange departure && isDeparture(departure)
-                ? new Consequences(settings(), preview.before(), preview.after(), departure, preview.survey())
-                        .sentences()
+        List<String> consequences = mayHarm(change)
+                ? new Consequences(settings(), preview.before(), preview.after(), change, preview.survey()).sentences()
                 : List.of();
         return shown(preview.after(), preview.survey().sizes(), List.of(), consequences);
     }
 
-    private static boolean isDeparture(ClusterChange change) {
-        return change instanceof MemberChange member
-                && (member.kind() == MemberChange.Kind.LEAVE || member.kind() == MemberChange.Kind.REMOVE);
+    private boolean mayHarm(ClusterChange change) {
+        if (change instanceof StoreQuorum wanted) {
+            return wanted.n() > core.routing().quorum(wanted.store()).n();
+        }
+        return is(MemberChange.Kind.LEAVE, change) || is(MemberChange.Kind.REMOVE, change);
     }
 
-    /** Judges a departure for the state that is voted on: two that are harmless alone may not be so together. */
-    private CompletableFuture<ClusterState> depart(MemberChange change, Preview preview) {
+    private static boolean is(MemberChange.Kind kind, ClusterChange change) {
+        return change instanceof MemberChange members && members.kind() == kind;
+    }
+
+    /** Judges a change for the state that is voted on: two that are harmless alone may not be so together. */
+    private CompletableFuture<ClusterState> judge(ClusterChange change, Preview preview) {
+        boolean isForced = change instanceof MemberChange members && members.isForced();
+        String refused = change instanceof MemberChange
+                ? "refused unless forced (--force, or MemberChange.forced()): "
+                : "refused until there is room: ";
         Consequences planned =
                 new Consequences(settings(), preview.before(), preview.after(), change, preview.survey());
         AtomicReference<Consequences> proposed = new AtomicReference<>(planned);
@@ -135,9 +151,8 @@ final class EmbeddedAdmin implements ClusterAdmin {
             ClusterState after = successor(before, change);
             if (after != before) {
                 Consequences now = new Consequences(settings(), before, after, change, preview.survey());
-                if (!change.isForced() && !now.sentences().isEmpty()) {
-                    throw new IllegalArgumentException("refused unless forced (--force, or MemberChange.forced()): "
-                            + String.join("; ", now.sentences()));
+                if (!isForced && !now.sentences().isEmpty()) {
+                    throw new IllegalArgumentException(refused + String.join("; ", now.sentences()));
                 }
                 proposed.set(now);
             }
@@ -147,7 +162,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
                         ? core.membership().overrule(how)
                         : core.membership().change(how))
                 .thenApply(state -> {
-                    if (change.isForced()) {
+                    if (isForced) {
                         Consequences accepted = Objects.requireNonNull(proposed.get());
                         core.forced(accepted.sentences(), accepted.lostPartitions());
                     }
@@ -170,8 +185,11 @@ final class EmbeddedAdmin implements ClusterAdmin {
         }
         if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
             joinThenLeave(replace, ended);
-        } else if (change instanceof MemberChange departure && isDeparture(departure)) {
-            awaitEnd(preview(change).thenCompose(preview -> depart(departure, preview)), change, ended);
+        } else if (mayHarm(change)) {
+            // Only a removal begins while reads switch to other owners. The other changes wait for the end of that.
+            UnaryOperator<ClusterState> start =
+                    state -> state.isSwitching() && !is(MemberChange.Kind.REMOVE, change) ? state.advance() : state;
+            awaitEnd(preview(change, start).thenCompose(preview -> judge(change, preview)), change, ended);
         } else {
             awaitEnd(core.membership().change(state -> successor(state, change)), change, ended);
         }

@@ -1,8 +1,10 @@
 package io.dynamo.testkit.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Codec;
@@ -136,6 +138,23 @@ class PlanTest {
 
             write(cluster, "more", 1, 30, 10_000);
             assertThat(consequences.get()).singleElement().asString().startsWith("node a would be full");
+        }
+    }
+
+    @Test
+    void largerN_thatWouldFillTheMembers_isRefused() {
+        try (LocalCluster cluster =
+                DynamoNode.local(2, FEW_PARTITIONS.with("quorum.n", 1).with("storage.memory.max-bytes", "1MiB"))) {
+            ClusterAdmin admin = cluster.node("a").admin();
+            StoreQuorum two = new StoreQuorum("notes", 2, 1, 1);
+            write(cluster, "notes", 1, 110, 10_000);
+
+            assertThat(admin.plan(two).toCompletableFuture().join().consequences())
+                    .hasSize(2)
+                    .allMatch(sentence -> sentence.contains("would be full"));
+            assertThatThrownBy(() -> admin.change(two).toCompletableFuture().join())
+                    .hasMessageContaining("refused until there is room: node a would be full");
+            assertThat(admin.members().number()).isZero();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.ClusterAdmin.Member;
 import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Context;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
@@ -90,6 +91,18 @@ class ConsequencesTest extends GrowingCluster {
         assertThat(ends).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
         assertThat(cluster.members().latest().currentIds()).hasSize(3);
         assertRefused(MemberChange.leave("b"), "only 2 of N = 3 copies");
+    }
+
+    @Test
+    void leave_whileReadsSwitchToOtherOwners_waitsForTheEndOfThat() {
+        open(4, 3);
+        cluster.join();
+        assertThat(cluster.runUntil(() -> cluster.node("a").admin().members().phase() == Phase.SWITCHING, LIMIT))
+                .isTrue();
+
+        assertThat(cluster.await(ask(MemberChange.leave("d")), LIMIT).members())
+                .extracting(Member::id)
+                .containsExactly("a", "b", "c", "e");
     }
 
     @Test
