@@ -1,10 +1,12 @@
 package io.dynamo.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.ring.ClusterState;
 import java.time.Duration;
@@ -50,6 +52,21 @@ class CutDuringChangeTest extends GrowingCluster {
 
         mend();
         assertHas("alone");
+    }
+
+    /** The other side may end that node's membership at any time, and its hints would be gone with it. */
+    @ParameterizedTest(name = "{0}, cut in {1}")
+    @CsvSource({"join, COPYING, f", "leave e, SWITCHING, e"})
+    void nodeThatMayBeGone_doesNotCountAsASecondCopy(String change, Phase phase, String other) {
+        begin(change);
+        assertThat(cluster.runUntil(() -> cluster.node(other) != null, LIMIT)).isTrue();
+        cutOff(List.of("a", other), phase);
+        cluster.run(Duration.ofSeconds(10));
+
+        for (int key = 0; key < KEYS; key++) {
+            CompletionStage<WriteResult> write = notes("a").put("key" + key, "value", Context.none(), Option.w(2));
+            assertThatThrownBy(() -> cluster.await(write, LIMIT)).isInstanceOf(QuorumException.class);
+        }
     }
 
     private void begin(String change) {
