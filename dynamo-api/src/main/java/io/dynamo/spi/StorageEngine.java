@@ -90,6 +90,16 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
+     * Returns how many more tombstones fit, once tombstones take more space than is free. The node then slows puts down,
+     * so that the purge can make room.
+     *
+     * @return {@link Long#MAX_VALUE} while there is no such danger, or if the engine cannot tell
+     */
+    default long roomForTombstones() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Returns how many more bytes fit. A member may not leave if its data would fill the others.
      *
      * @return {@link Long#MAX_VALUE} if the engine cannot tell

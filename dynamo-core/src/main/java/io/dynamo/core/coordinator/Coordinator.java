@@ -29,7 +29,9 @@ import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,20 +47,29 @@ public final class Coordinator {
     private final PendingRequests requests;
     private final Replica replica;
     private final PendingHandoffs handoffs;
+    private final PutPace pace;
     private final RandomGenerator random;
+    // Puts that wait for their turn. Nothing of them has begun.
+    private final Deque<Runnable> paced = new ArrayDeque<>();
     private boolean isClosed;
 
     /**
      * @param handoffs records the writes that other owners missed
      * @param random chooses the reads that repair all replicas
      */
-    public Coordinator(LaneServices services, OperationLimit limit, PendingHandoffs handoffs, RandomGenerator random) {
+    public Coordinator(
+            LaneServices services,
+            OperationLimit limit,
+            PendingHandoffs handoffs,
+            PutPace pace,
+            RandomGenerator random) {
         this.services = services;
         this.settings = services.settings().requests();
         this.limit = limit;
         this.requests = services.requests();
         this.replica = services.replica();
         this.handoffs = handoffs;
+        this.pace = pace;
         this.random = random;
     }
 
@@ -79,12 +90,42 @@ public final class Coordinator {
     }
 
     /**
-     * Writes a key: coordinates the write if this node is an owner and has room, else forwards it.
+     * Writes a key: coordinates the write if this node is an owner and has room, else forwards it. A put may have to
+     * wait for the {@link PutPace} first.
      *
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
     public void put(
+            StorePolicy store,
+            StoredKey key,
+            WriteCommand command,
+            WritePlan plan,
+            CompletableFuture<CoordinatedWrite> result) {
+        int owners = PreferenceList.of(routing(), store.name(), key.partition()).owners();
+        long nowNanos = runtime().nanoTime();
+        long waitNanos =
+                command.value() == null || isClosed ? 0 : pace.waitNanos(owners, nowNanos, plan.timeoutNanos() / 2);
+        if (waitNanos == 0) {
+            route(store, key, command, plan, result);
+        } else {
+            Runnable put = () -> route(store, key, command, plan.within(plan.timeoutNanos() - waitNanos), result);
+            paced.add(put);
+            services.lane().schedule(waitNanos, () -> {
+                if (paced.remove(put)) {
+                    put.run();
+                }
+            });
+        }
+    }
+
+    private void beginPaced() {
+        for (Runnable put = paced.poll(); put != null; put = paced.poll()) {
+            put.run();
+        }
+    }
+
+    private void route(
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
@@ -162,6 +203,8 @@ public final class Coordinator {
      * @param result its result, completed on this lane
      */
     public void remember(StoredKey key, WriteId id, CompletableFuture<CoordinatedWrite> result) {
+        // The write may be among them, and must have begun before it can be remembered.
+        beginPaced();
         requests.forEach(request -> {
             if (request instanceof CoordinatedRequest write) {
                 write.remember(id);
@@ -179,6 +222,7 @@ public final class Coordinator {
     /** Ends all pending requests of the lane, and refuses new client requests. */
     public void close() {
         isClosed = true;
+        beginPaced();
         requests.forEach(PendingRequest::onClose);
     }
 

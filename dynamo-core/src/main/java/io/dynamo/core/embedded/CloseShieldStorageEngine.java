@@ -66,6 +66,11 @@ final class CloseShieldStorageEngine implements StorageEngine {
     }
 
     @Override
+    public long roomForTombstones() {
+        return engine.roomForTombstones();
+    }
+
+    @Override
     public String whyFull() {
         return engine.whyFull();
     }

@@ -9,6 +9,7 @@ import io.dynamo.core.admission.BackgroundThrottle;
 import io.dynamo.core.antientropy.AntiEntropy;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.PutPace;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.handoff.HintQuota;
@@ -73,6 +74,7 @@ final class NodeLanes implements Lanes {
     private final Links links;
     private final StorePolicies policies;
     private final HintQuota hints;
+    private final PutPace pace;
     private final BackgroundThrottle throttle;
     private final BackgroundRateLimiter handoffLimiter;
     private final BackgroundRateLimiter repairLimiter;
@@ -92,6 +94,7 @@ final class NodeLanes implements Lanes {
         this.node = node;
         this.links = links;
         this.policies = new StorePolicies(node.settings(), host.defaultDurability());
+        this.pace = new PutPace(node.engine(), policies.tombstoneLifetime(), runtime.nanoTime());
         this.hints = new HintQuota(limits.hints().bytesMax());
         this.throttle = new BackgroundThrottle(
                 runtime, node.stats(), limits.backgroundLatencyMax().toNanos(), links::routing);
@@ -121,7 +124,7 @@ final class NodeLanes implements Lanes {
         RandomGenerator random = node.runtime().random("coordinator-" + number);
         PendingRequests requests = new PendingRequests(node.runtime(), lane, number, random);
         LaneServices services = new LaneServices(node, links.self(), owners, replica, requests, policies::policy);
-        Coordinator coordinator = new Coordinator(services, limit, data.handoffs(), random);
+        Coordinator coordinator = new Coordinator(services, limit, data.handoffs(), pace, random);
         Handoff handoff = new Handoff(services, data.handoffs(), handoffLimiter);
         AntiEntropy antiEntropy = new AntiEntropy(services, data.trees(), data.tombstones(), repairLimiter, exchanges);
         PurgeLane purge = new PurgeLane(

@@ -10,6 +10,7 @@ import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -43,6 +44,12 @@ final class StorePolicies {
                 PurgeLane.everyNanos(settings.antiEntropy()) > 0,
                 settings.antiEntropy().purgeEntries().orElse(0),
                 store -> policy(store).lastWriteOnly());
+    }
+
+    /** Returns about how long a tombstone stays: its age, and the wait of a purge round. Zero if nothing is purged. */
+    Duration tombstoneLifetime() {
+        PurgePolicy purge = purgePolicy();
+        return purge.isNoted() ? settings.requests().messageLifetime().plusMillis(purge.millis()) : Duration.ZERO;
     }
 
     StorePolicy policy(String name) {

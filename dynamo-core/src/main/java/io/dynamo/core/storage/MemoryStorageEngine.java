@@ -43,12 +43,16 @@ final class MemoryStorageEngine implements StorageEngine {
     /** The estimated bytes that deleting a record adds beside its key: an entry that records when to purge it. */
     private static final int PURGE_ENTRY_BYTES = ENTRY_OVERHEAD_BYTES + 10;
 
+    /** The estimated bytes of a tombstone's version and digest. */
+    private static final int TOMBSTONE_VALUE_BYTES = 80;
+
     private final Map<KeySpace, PrefixTables> maps = new EnumMap<>(KeySpace.class);
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
     private final Map<KeySpace, LongAdder> entries = new EnumMap<>(KeySpace.class);
     private final LongAdder tombstones = new LongAdder();
+    private final LongAdder tombstoneBytes = new LongAdder();
     // The space that deleting all records would take. It is kept free, so that a full engine can be emptied.
     private final LongAdder deleteBytes = new LongAdder();
     private volatile boolean closed;
@@ -114,6 +118,13 @@ final class MemoryStorageEngine implements StorageEngine {
     }
 
     @Override
+    public long roomForTombstones() {
+        long taken = tombstoneBytes.sum();
+        long free = freeBytes();
+        return taken > Math.max(0, free) ? free * tombstones.sum() / taken : Long.MAX_VALUE;
+    }
+
+    @Override
     public String whyFull() {
         long deleted = tombstones.sum();
         long live = entries(KeySpace.RECORDS).sum() - deleted;
@@ -150,6 +161,7 @@ final class MemoryStorageEngine implements StorageEngine {
             maps.values().forEach(PrefixTables::clear);
             entries.values().forEach(LongAdder::reset);
             tombstones.reset();
+            tombstoneBytes.reset();
             deleteBytes.reset();
             bytes.set(0);
         } finally {
@@ -201,6 +213,8 @@ final class MemoryStorageEngine implements StorageEngine {
             deleteBytes.add((long) more * (key.length + PURGE_ENTRY_BYTES));
         } else if (space == KeySpace.MERKLE && StoredKey.Queue.PURGE.contains(key)) {
             tombstones.add(more);
+            // The record, its digest and its entry in the purge queue have keys of about this length.
+            tombstoneBytes.add(more * (3 * size(key, 0) + TOMBSTONE_VALUE_BYTES));
             deleteBytes.add(-more * size(key, 0));
         }
     }

@@ -23,6 +23,7 @@ import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -67,6 +68,7 @@ final class FakeLane {
                 services,
                 new OperationLimit(100, "limits.in-flight", () -> {}),
                 data.handoffs(),
+                new PutPace(node.engine(), Duration.ZERO, 0),
                 runtime.random("coordinator"));
     }
 }

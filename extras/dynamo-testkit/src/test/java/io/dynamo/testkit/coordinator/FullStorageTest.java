@@ -44,24 +44,6 @@ class FullStorageTest {
         }
     }
 
-    @Test
-    void memoryFullOfTombstones_saysSo() {
-        try (LocalCluster cluster =
-                DynamoNode.local(1, DynamoConfig.empty().with("storage.memory.max-bytes", "64KiB"))) {
-            Store<String> store = cluster.node("a").store("t", Codec.utf8(), Reconciler.siblings());
-
-            assertThatThrownBy(() -> {
-                        for (int i = 0; ; i++) {
-                            store.delete(
-                                    "" + i,
-                                    store.put("" + i, "job", Context.none()).context());
-                        }
-                    })
-                    .hasMessageMatching(
-                            ".*holds 0 values, \\d+ tombstones.*wait for the purge.*storage.memory.max-bytes.*");
-        }
-    }
-
     /** Puts values until one is refused, and returns how many are stored. */
     private static int fill(Store<String> store, int size) {
         int[] stored = {0};
