@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A limited number of calls run at once. The limit follows what the node can do: it shrinks with each slow call, and
  * grows with fast ones while others wait. Connections take turns, and each begins its call with the most time left: a
  * queue that served the oldest first would serve every call too late. A call that gets no turn is refused only when
- * its time to wait is over, because a client that is refused at once sends its next call at once.
+ * its time to wait is over, because a client that is refused at once sends its next call at once. Connections
+ * that lose most of their calls are paused by {@link Floods}.
  *
  * <p>Thread: any. Calls are begun and refused outside the lock.
  */
@@ -47,6 +48,9 @@ final class Admission {
         /** Returns how long the call may wait. */
         long patienceNanos();
 
+        /** Returns whether the client has given up. */
+        boolean isCancelled();
+
         /** Begins the work; {@link Admission#ended} must follow. */
         void begin();
 
@@ -58,6 +62,7 @@ final class Admission {
     private final LongSupplier clock;
     private final Executor timer;
     private final long waitingBytesMax;
+    private final Floods floods;
     private final NavigableSet<Waiting> waiting = new TreeSet<>(BY_END);
     // The same calls by connection, in the order of the next turns.
     private final Map<Object, NavigableSet<Waiting>> turns = new LinkedHashMap<>();
@@ -75,7 +80,8 @@ final class Admission {
      * @param clock the current time in nanoseconds
      * @param timer runs a task a few milliseconds later
      */
-    Admission(LongSupplier clock, Executor timer, long waitingBytesMax) {
+    Admission(LongSupplier clock, Executor timer, long waitingBytesMax, Floods floods) {
+        this.floods = floods;
         this.timer = timer;
         this.clock = clock;
         this.waitingBytesMax = waitingBytesMax;
@@ -101,9 +107,10 @@ final class Admission {
         }
     }
 
-    private void refuseOverdue() {
+    private void tick() {
         synchronized (this) {
             isTimerSet = false;
+            floods.tick(nextInTurn() != null, clock.getAsLong());
         }
         for (Call call = pollOverdue(); call != null; call = pollOverdue()) {
             call.refuse();
@@ -112,9 +119,9 @@ final class Admission {
     }
 
     private synchronized void setTimer() {
-        if (!isTimerSet && !waiting.isEmpty()) {
+        if (!isTimerSet && (!waiting.isEmpty() || floods.isAnyPaused())) {
             isTimerSet = true;
-            timer.execute(this::refuseOverdue);
+            timer.execute(this::tick);
         }
     }
 
@@ -151,10 +158,10 @@ final class Admission {
         waitingBytes += call.bytes();
         List<Call> displaced = new ArrayList<>();
         if (own.size() > WAITING_PER_CONNECTION_MAX) {
-            displaced.add(remove(own.first()));
+            displaced.add(lose(own.first()));
         }
         while (waitingBytes > waitingBytesMax) {
-            displaced.add(remove(waiting.first()));
+            displaced.add(lose(waiting.first()));
         }
         return displaced;
     }
@@ -165,6 +172,11 @@ final class Admission {
             return null;
         }
         Call call = remove(own.last());
+        if (call.isCancelled()) {
+            floods.lost(call.connection(), clock.getAsLong());
+        } else {
+            floods.served(call.connection());
+        }
         if (turns.remove(call.connection()) != null) {
             turns.put(call.connection(), own);
         }
@@ -182,11 +194,16 @@ final class Admission {
     }
 
     private synchronized @Nullable Call pollOverdue() {
-        return waiting.isEmpty() || !isOverdue(waiting.first()) ? null : remove(waiting.first());
+        return waiting.isEmpty() || !isOverdue(waiting.first()) ? null : lose(waiting.first());
     }
 
     private boolean isOverdue(Waiting call) {
         return clock.getAsLong() - call.endNanos >= 0;
+    }
+
+    private Call lose(Waiting gone) {
+        floods.lost(gone.call.connection(), clock.getAsLong());
+        return remove(gone);
     }
 
     private Call remove(Waiting gone) {

@@ -15,6 +15,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** A unary gRPC call that passes the {@link Admission}. Thread: created in the call's context; then any. */
@@ -29,6 +30,7 @@ abstract class AdmittedCall implements Admission.Call {
     private static final int CALL_BYTES = 2 << 10;
 
     private final Admission admission;
+    private final Executor loop;
     private final Context context = Context.current();
     private final Object connection = CONNECTION.get();
     private final long arrivedNanos = System.nanoTime();
@@ -37,9 +39,10 @@ abstract class AdmittedCall implements Admission.Call {
     private long leftNanos = Long.MAX_VALUE;
 
     /** {@code timeoutMillis} is that of the request's options, unsigned; 0 if it has none. */
-    AdmittedCall(Admission admission, MessageLite request, int timeoutMillis) {
+    AdmittedCall(Admission admission, Executor loop, MessageLite request, int timeoutMillis) {
         Deadline deadline = context.getDeadline();
         this.admission = admission;
+        this.loop = loop;
         this.bytes = CALL_BYTES + (long) request.getSerializedSize();
         this.limitNanos = Math.min(
                 deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS),
@@ -85,16 +88,24 @@ abstract class AdmittedCall implements Admission.Call {
     }
 
     @Override
+    public final boolean isCancelled() {
+        return context.isCancelled();
+    }
+
+    @Override
     public final void begin() {
-        if (context.isCancelled()) {
+        if (isCancelled()) {
             admission.ended(false);
             return;
         }
         long startNanos = System.nanoTime();
         context.run(() -> {
-            var unused = serve().whenComplete(
+            // The call keeps its place until the event loop gets round to its answer. Otherwise a loop that is behind
+            // would begin every call that it reads, and the rest would grow old in the sockets, unseen.
+            var unused = serve().whenCompleteAsync(
                             (done, failure) -> admission.ended(System.nanoTime() - startNanos > leftNanos / 4
-                                    || failure != null && Failures.unwrap(failure) instanceof OverloadedException));
+                                    || failure != null && Failures.unwrap(failure) instanceof OverloadedException),
+                            loop);
         });
     }
 }

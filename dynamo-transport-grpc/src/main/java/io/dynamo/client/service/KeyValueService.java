@@ -130,7 +130,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ReadOptions options,
             StreamObserver<A> answer,
             Function<AdmittedCall, CompletionStage<A>> work) {
-        admission.offer(new AdmittedCall(admission, request, options.getTimeoutMillis()) {
+        admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis()) {
             @Override
             CompletionStage<?> serve() {
                 return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {
@@ -165,7 +165,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             answer.onError(ErrorMapper.ofRead(e));
             return;
         }
-        admission.offer(new AdmittedCall(admission, request, options.getTimeoutMillis()) {
+        admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis()) {
             @Override
             CompletionStage<?> serve() {
                 return attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {

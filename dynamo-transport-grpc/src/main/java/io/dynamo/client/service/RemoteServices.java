@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Provides the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin} of one node. */
@@ -26,6 +27,7 @@ public final class RemoteServices {
     private static final int HEAP_PARTS = 16;
 
     private final List<String> admins;
+    private final Executor loop;
     private final Admission admission;
     private volatile @Nullable ClientService service;
 
@@ -33,15 +35,17 @@ public final class RemoteServices {
      * Creates the services. They refuse every call until {@link #open}.
      *
      * @param admins with TLS, the names in certificates that may change the cluster, besides those of its members
-     * @param timer refuses the calls that have waited too long
+     * @param loop the event loops that read the clients' calls
+     * @param setPaused stops or resumes new calls on the connection from an address; must not block
      */
-    public RemoteServices(List<String> admins, ScheduledExecutorService timer) {
+    public RemoteServices(List<String> admins, ScheduledExecutorService loop, BiConsumer<Object, Boolean> setPaused) {
         Executor later = task -> {
-            var unused = timer.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = loop.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         };
-        this.admission =
-                new Admission(System::nanoTime, later, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+        this.admission = new Admission(
+                System::nanoTime, later, Runtime.getRuntime().maxMemory() / HEAP_PARTS, new Floods(setPaused));
         this.admins = admins;
+        this.loop = loop;
     }
 
     /** Returns the services, to be added to a gRPC server. */
@@ -103,6 +107,10 @@ public final class RemoteServices {
         }
         throw new SecurityException("a certificate that names " + caller + " may not change the cluster: use that of a"
                 + " member, or add a name to transport.grpc.tls.admins on all nodes");
+    }
+
+    Executor loop() {
+        return loop;
     }
 
     WriteId newWriteId() {

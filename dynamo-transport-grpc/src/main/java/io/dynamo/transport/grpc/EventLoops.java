@@ -35,6 +35,7 @@ final class EventLoops {
     private final EventLoopGroup members;
     private final EventLoopGroup clients;
     private final UnaryOperator<Channel> watch;
+    private final CallLimits callLimits = new CallLimits();
 
     /** {@code watch} sees each connection, accepted or outgoing, and returns it. */
     EventLoops(String node, int threads, UnaryOperator<Channel> watch) {
@@ -47,6 +48,7 @@ final class EventLoops {
                         threads, new DefaultThreadFactory("dynamo-grpc-" + node + "-clients", true), io) {
                     @Override
                     public ChannelFuture register(Channel connection) {
+                        callLimits.add(connection);
                         return ConnectionSorter.isMember(connection)
                                 ? members.register(watch.apply(connection))
                                 : super.register(watch.apply(connection));
@@ -68,9 +70,13 @@ final class EventLoops {
         return members.next();
     }
 
-    /** Returns the timer for work on behalf of clients. */
-    ScheduledExecutorService clientTimer() {
+    /** Returns the event loops for work on behalf of clients. */
+    ScheduledExecutorService clients() {
         return clients;
+    }
+
+    CallLimits callLimits() {
+        return callLimits;
     }
 
     /** Creates the socket of a connection to another member. */

@@ -45,12 +45,6 @@ final class GrpcEndpoint {
     }
 
     /**
-     * More than the calls of one connection that may run and wait. Further ones would queue up at the client, oldest
-     * first, and arrive too late.
-     */
-    private static final int CALLS_PER_CONNECTION_MAX = 2_048;
-
-    /**
      * Each call whose deadline expires at the client resets its stream. So the limit must lie far above the calls that
      * a busy client gives up in a second, and only end a flood.
      */
@@ -96,7 +90,7 @@ final class GrpcEndpoint {
         credentials = new Credentials(settings.tls(), log, callers);
         frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
         loops = new EventLoops(identity.node(), settings.ioThreads(), credentials::watch);
-        clients = new RemoteServices(settings.tls().admins(), loops.clientTimer());
+        clients = new RemoteServices(settings.tls().admins(), loops.clients(), loops.callLimits()::setPaused);
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
         seedNames = new SeedNames(slow, InetAddress::getAllByName);
@@ -216,7 +210,7 @@ final class GrpcEndpoint {
                 .flowControlWindow(Dialer.WINDOW_BYTES)
                 .maxInboundMessageSize(settings.queueBytesMax() + BATCH_BYTES_EXTRA)
                 .maxInboundMetadataSize(GrpcTransport.METADATA_BYTES_MAX)
-                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                .maxConcurrentCallsPerConnection(CallLimits.CALLS_PER_CONNECTION_MAX)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
                 .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
                 .keepAliveTime(settings.keepalive().toMillis(), TimeUnit.MILLISECONDS)

@@ -2,10 +2,16 @@ package io.dynamo.client.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.client.proto.GetRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,12 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdmissionTest {
 
     private static final long BYTES_MAX = 100_000;
+    private static final long MILLI = 1_000_000;
 
     private final List<Runnable> timers = new ArrayList<>();
     private final Deque<Call> running = new ArrayDeque<>();
     private final List<Call> refused = new ArrayList<>();
+    private final Set<Object> paused = new HashSet<>();
     private long now;
-    private final Admission admission = new Admission(() -> now, timers::add, BYTES_MAX);
+    private final Admission admission =
+            new Admission(() -> now * MILLI, timers::add, BYTES_MAX, new Floods(this::setPaused));
 
     @Test
     void offer_noTimeLeft_isRefusedThoughThereIsRoom() {
@@ -103,6 +112,71 @@ class AdmissionTest {
     }
 
     @Test
+    void tenTimesThePeak_mostConnectionsArePaused_untilTheFloodEnds() {
+        serve(2_000, 20_000, 5);
+        refused.clear();
+
+        assertThat(serve(2_000, 20_000, 10)).isEqualTo(20_000);
+        // Without pauses it would be nine for each call that is served.
+        assertThat(refused).hasSizeLessThan(30_000);
+
+        serve(2_000, 1_000, 5);
+        assertThat(paused).isEmpty();
+    }
+
+    @Test
+    void pausedConnection_nodeStaysBusy_resumesAtItsTurn() {
+        fill();
+        offer("patient", 2 * Floods.TURN_NANOS / MILLI, 1);
+        for (int i = 0; i < Floods.LOSSES_MAX; i++) {
+            offer("flood", 1, 1);
+        }
+        now = 1;
+        runTimers();
+        now = Floods.TURN_NANOS / MILLI;
+        runTimers();
+        assertThat(paused).containsExactly("flood");
+
+        now++;
+        runTimers();
+
+        assertThat(paused).isEmpty();
+    }
+
+    @Test
+    void connections_thatLoseFewerCallsThanTheyGetServed_areNeverPaused() {
+        for (int second = 0; second < 20; second++) {
+            serve(2_000, 3_000, 1);
+            assertThat(paused).isEmpty();
+        }
+        assertThat(refused).hasSizeGreaterThan(24 * Floods.LOSSES_MAX);
+    }
+
+    @Test
+    void calls_answeredWhileTheEventLoopKeepsReading_keepTheirPlacesUntilItIsFree() {
+        Deque<Runnable> loop = new ArrayDeque<>();
+        AtomicInteger begun = new AtomicInteger();
+        for (int i = 0; i < 100; i++) {
+            admission.offer(new AdmittedCall(admission, loop::add, GetRequest.getDefaultInstance(), 0) {
+                @Override
+                CompletionStage<?> serve() {
+                    return CompletableFuture.completedFuture(begun.incrementAndGet());
+                }
+
+                @Override
+                public void refuse() {}
+            });
+        }
+        assertThat(begun).hasValue(Admission.RUNNING_FIRST);
+
+        while (!loop.isEmpty()) {
+            loop.remove().run();
+        }
+
+        assertThat(begun).hasValue(100);
+    }
+
+    @Test
     void limit_fastCallsWhileOthersWait_growsToItsMaximum() {
         for (int i = 0; i < 10 * Admission.RUNNING_MAX; i++) {
             offer("a", 100, 1);
@@ -119,7 +193,9 @@ class AdmissionTest {
         int useful = 0;
         for (long end = now + 1_000L * seconds; now < end; now++) {
             for (long call = now * offered / 1_000; call < (now + 1) * offered / 1_000; call++) {
-                offer("c" + call % 24, 1_500, 1);
+                if (!paused.contains("c" + call % 24)) {
+                    offer("c" + call % 24, 1_500, 1);
+                }
             }
             for (long i = now * peak / 1_000; i < (now + 1) * peak / 1_000 && !running.isEmpty(); i++) {
                 Call done = running.remove();
@@ -129,6 +205,11 @@ class AdmissionTest {
             runTimers();
         }
         return useful;
+    }
+
+    private void setPaused(Object connection, boolean isPaused) {
+        assertThat(isPaused ? paused.add(connection) : paused.remove(connection))
+                .isTrue();
     }
 
     private void fill() {
@@ -175,7 +256,12 @@ class AdmissionTest {
 
         @Override
         public long patienceNanos() {
-            return patience;
+            return patience * MILLI;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
         }
 
         @Override

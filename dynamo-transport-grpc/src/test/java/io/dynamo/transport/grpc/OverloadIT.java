@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 /** Clients that flood a node cost it little, and do not delay its members. */
 class OverloadIT {
 
-    private static final int CALLS = 200;
+    /** So many are refused that their connection is paused, and has to resume. */
+    private static final int CALLS = 400;
 
     @Test
     void framesOfMembers_whileAClientHoldsItsEventLoop_arrive() throws Exception {
