@@ -15,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -99,9 +101,13 @@ public final class SizeFigures {
         });
         gets.run();
         long read = readBytes();
-        long cpu = cpuNanos();
+        Map<Long, Long> cpu = cpuNanosByThread();
         gets.run();
-        print("CPU of a get (microseconds)", "measured", keys, (cpuNanos() - cpu) / 1e3 / GETS);
+        // Thread by thread: an idle thread that ends meanwhile would take its whole time out of a sum.
+        long cpuNanos = cpuNanosByThread().entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - cpu.getOrDefault(thread.getKey(), 0L)))
+                .sum();
+        print("CPU of a get (microseconds)", "measured", keys, cpuNanos / 1e3 / GETS);
         print("bytes read from files for a get", "measured", keys, (readBytes() - read) / (double) GETS);
     }
 
@@ -128,11 +134,11 @@ public final class SizeFigures {
     }
 
     /** Returns the CPU time of the Java threads, which leaves out the compiler and the garbage collector. */
-    private static long cpuNanos() {
+    private static Map<Long, Long> cpuNanosByThread() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         return Arrays.stream(threads.getAllThreadIds())
-                .map(threads::getThreadCpuTime)
-                .sum();
+                .boxed()
+                .collect(Collectors.toMap(id -> id, threads::getThreadCpuTime));
     }
 
     private static long readBytes() throws IOException {

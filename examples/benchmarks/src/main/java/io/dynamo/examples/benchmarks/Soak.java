@@ -27,8 +27,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /**
  * Runs a shop for weeks of virtual time, on real nodes with RocksDB. Its nights are quiet, one node
@@ -81,8 +85,9 @@ public final class Soak implements AutoCloseable {
      *
      * @param args the number of days, and the CSV file
      * @throws IOException if a file cannot be written
+     * @throws JMException if the JVM cannot be asked for its memory
      */
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, JMException {
         Path directory = Files.createTempDirectory("soak");
         Path file = Files.writeString(Path.of(args[1]), "line,day,value,figure\n");
         try (Soak soak = new Soak(directory)) {
@@ -100,7 +105,7 @@ public final class Soak implements AutoCloseable {
     }
 
     /** Returns the peaks of a day, and its work. */
-    private static List<String> rows(int day, List<Hour> hours) throws IOException {
+    private static List<String> rows(int day, List<Hour> hours) throws IOException, JMException {
         double requests = of(hours, Hour::requests).getSum();
         long outsideHeap = SizeFigures.process("status", "VmRSS") * 1_024L
                 - MEMORY.getHeapMemoryUsage().getCommitted();
@@ -108,6 +113,7 @@ public final class Soak implements AutoCloseable {
                 row(day, "memory (MiB)", "heap", of(hours, Hour::heapBytes).getMax() / MIB),
                 row(day, "memory (MiB)", "RocksDB", of(hours, Hour::nativeBytes).getMax() / MIB),
                 row(day, "memory (MiB)", "all outside the heap", outsideHeap / MIB),
+                row(day, "memory (MiB)", "in use from malloc", mallocBytes() / MIB),
                 row(day, "disk", "files", of(hours, Hour::files).getMax()),
                 row(day, "disk", "MiB", of(hours, Hour::fileBytes).getMax() / MIB),
                 row(day, "remains", "dead keys", of(hours, Hour::deadKeys).getMax()),
@@ -122,6 +128,17 @@ public final class Soak implements AutoCloseable {
                         "entries read and written",
                         of(hours, Hour::entries).getSum() / requests),
                 row(day, WORK, "CPU (ms)", of(hours, Hour::cpuNanos).getSum() / requests / 1e6));
+    }
+
+    /** Returns the bytes that RocksDB and the JVM have allocated from glibc, and not freed. A leak would show here. */
+    private static long mallocBytes() throws JMException {
+        Object info = ManagementFactory.getPlatformMBeanServer()
+                .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "vmInfo", null, null);
+        Matcher kib = Pattern.compile("C-Heap outstanding allocations: (\\d+)K").matcher(info.toString());
+        if (!kib.find()) {
+            throw new IllegalStateException("this JVM does not report its allocations: use Linux with glibc");
+        }
+        return Long.parseLong(kib.group(1)) * 1_024;
     }
 
     private static String row(int day, String figure, String line, Number value) {
