@@ -71,7 +71,6 @@ public final class CpuByCause {
         int threads = args.length > 1 ? Integer.parseInt(args[1]) : 32;
         DynamoConfig config = DynamoConfig.empty()
                 .with("transport.type", "grpc")
-                .with("stores.bench.mode", "lww")
                 .with("request.timeout", "10s");
         Path file = Files.createTempFile("puts", ".jfr");
         try (LocalCluster cluster = DynamoNode.local(3, config);

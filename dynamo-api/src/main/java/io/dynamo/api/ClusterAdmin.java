@@ -25,6 +25,13 @@ public interface ClusterAdmin {
     Membership members();
 
     /**
+     * Returns the stores that were opened, written or configured.
+     *
+     * @return this node's current view, sorted by name
+     */
+    List<StoreView> stores();
+
+    /**
      * Returns the data that a change would move, and its consequences, without making the change. Asks an owner of each
      * moving partition for its size, for about 10 s at most.
      *
@@ -57,7 +64,7 @@ public interface ClusterAdmin {
      * @param phase the step that is in progress
      * @param members the members that were not removed, sorted by id
      * @param moves the partitions that move to other owners; empty if none does
-     * @param quorums N, R and W that requests use now: first of the stores that the configuration does not name, then of
+     * @param quorums N, R and W that requests use now: first the defaults, then those of
      *     each other store
      * @param waitsFor the ids of the members that hold up the change: those that are down, or else those that still
      *     copy data or hand it off

@@ -9,13 +9,16 @@ package io.dynamo.api;
 public interface Dynamo extends AutoCloseable {
 
     /**
-     * Opens a typed store. If a store is opened more than once, pass the same codec and reconciler objects each time.
+     * Opens a typed store. The first opening in the cluster defines its mode: {@code lww} if the reconciler is
+     * {@link Reconciler#lastWriteWins()}, else {@code siblings}.
+     *
+     * <p>If a store is opened more than once, pass the same codec and reconciler objects each time.
      * Keep a method reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object.
      *
-     * @param name a store of the configuration, or any other name for a store with default settings
+     * @param name any name; the configuration need not mention it
      * @throws IllegalStateException if the store was opened before with another codec or reconciler
-     * @throws IllegalArgumentException if the name is not valid, or if only one of these holds: the store's mode is
-     *     {@code lww}; the reconciler is {@link Reconciler#lastWriteWins()}
+     * @throws IllegalArgumentException if the name is not valid, or if the cluster has defined the store with
+     *     another mode or N than the reconciler or this node's configuration has
      */
     <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
 

@@ -58,8 +58,8 @@ public interface DynamoNode extends Dynamo {
     String id();
 
     /**
-     * Opens a typed store whose reconciler is set in the configuration: by {@code stores.NAME.reconciler}, or by
-     * {@code stores.NAME.mode = lww}.
+     * Opens a typed store whose reconciler is known: from {@code stores.NAME.reconciler}, or because its mode is
+     * {@code lww}.
      *
      * @param codec encodes the values; its type must be the one that the named reconciler merges
      * @throws IllegalArgumentException if the configuration names no reconciler for this store

@@ -10,11 +10,6 @@ import java.util.concurrent.CompletableFuture;
 record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteStore {
 
     @Override
-    public boolean isLastWriteWins() {
-        return bytes.isLastWriteWins();
-    }
-
-    @Override
     public long timeoutNanos(RequestOptions options, boolean isWrite) {
         return bytes.timeoutNanos(options, isWrite);
     }

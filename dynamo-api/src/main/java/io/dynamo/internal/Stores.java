@@ -3,6 +3,7 @@ package io.dynamo.internal;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.NodeRuntime;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -27,7 +28,7 @@ public final class Stores {
     final FailedUpdates failedUpdates = new FailedUpdates();
 
     private final LongSupplier clusterMillis;
-    private final Function<String, ByteStore> byName;
+    private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private final AtomicLong ids;
     private final RandomGenerator actors;
@@ -36,10 +37,13 @@ public final class Stores {
      * Creates the stores.
      *
      * @param clusterMillis the wall clock of the cluster, for write ids
-     * @param byName opens a store as bytes
+     * @param byName opens a store as bytes; throws if it has another mode
      */
     public Stores(
-            NodeRuntime runtime, OperationLimit limit, LongSupplier clusterMillis, Function<String, ByteStore> byName) {
+            NodeRuntime runtime,
+            OperationLimit limit,
+            LongSupplier clusterMillis,
+            BiFunction<String, StoreMode, ByteStore> byName) {
         this.runtime = runtime;
         this.limit = limit;
         this.clusterMillis = clusterMillis;
@@ -55,18 +59,9 @@ public final class Stores {
         checkName(Objects.requireNonNull(name, "name"));
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
-        TypedStore<?> store = opened.computeIfAbsent(name, ignored -> {
-            ByteStore bytes = byName.apply(name);
-            if (bytes.isLastWriteWins() != (reconciler == Reconciler.<V>lastWriteWins())) {
-                throw new IllegalArgumentException(
-                        bytes.isLastWriteWins()
-                                ? "stores." + name
-                                        + ".mode is lww, so its reconciler must be Reconciler.lastWriteWins()"
-                                : "store " + name + " keeps siblings: for Reconciler.lastWriteWins(), set stores."
-                                        + name + ".mode = lww on all nodes");
-            }
-            return new TypedStore<>(this, bytes, name, codec, reconciler);
-        });
+        StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
+        TypedStore<?> store = opened.computeIfAbsent(
+                name, ignored -> new TypedStore<>(this, byName.apply(name, mode), name, codec, reconciler));
         if (store.codec != codec || store.reconciler != reconciler) {
             throw new IllegalStateException("store " + name
                     + " is open with another codec or reconciler; keep them in constants and pass the same objects");
@@ -74,10 +69,9 @@ public final class Stores {
         return (Store<V>) store;
     }
 
-    /** Opens a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
-    public ByteStore serve(String name) {
-        checkName(name);
-        return new ServedStore(this, byName.apply(name), name);
+    /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
+    public ByteStore serve(String name, ByteStore bytes) {
+        return new ServedStore(this, bytes, name);
     }
 
     /** Throws if a store cannot have this name. */

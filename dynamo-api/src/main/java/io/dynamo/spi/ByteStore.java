@@ -20,13 +20,6 @@ import org.jspecify.annotations.Nullable;
 public interface ByteStore {
 
     /**
-     * Returns whether the mode of the store is {@code lww}.
-     *
-     * @return true if a read returns one value at most
-     */
-    boolean isLastWriteWins();
-
-    /**
      * Returns how long an operation may take.
      *
      * @param isWrite whether the operation writes

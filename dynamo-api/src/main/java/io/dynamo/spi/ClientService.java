@@ -2,6 +2,7 @@ package io.dynamo.spi;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Health;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
 import java.time.Duration;
 import java.util.List;
@@ -17,10 +18,10 @@ public interface ClientService {
     /**
      * Opens a store. Its requests count towards the limits of the node, and complete on threads that may answer a client.
      *
-     * @param name a store of the configuration, or any other name for a store with default settings
-     * @throws IllegalArgumentException if the name is not valid
+     * @param mode the mode that the client expects, which defines a new store; {@code UNDECIDED} for any
+     * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
-    ByteStore store(String name);
+    ByteStore store(String name, StoreMode mode);
 
     /** Counts a call that the transport has refused because the node is overloaded. */
     void countShed();
@@ -68,8 +69,7 @@ public interface ClientService {
      * @param nowMillis the node's wall clock, in milliseconds since 1970
      * @param writeIdRetention how long the node remembers write ids
      * @param preferenceLists the preference list of each partition, as indexes into {@code members} (Dynamo §4.3)
-     * @param stores the stores that the configuration names
-     * @param storeDefaults the settings of all other stores
+     * @param defaultN the N of stores without one of their own
      */
     record RingView(
             long digest,
@@ -77,17 +77,7 @@ public interface ClientService {
             Duration writeIdRetention,
             List<Member> members,
             List<List<Integer>> preferenceLists,
-            List<StoreView> stores,
-            StoreView storeDefaults) {}
-
-    /**
-     * The settings of a store that are equal on all nodes.
-     *
-     * @param name the store's name; empty for the defaults
-     * @param n the number of replicas of a key
-     * @param lastWriteWins whether the last write wins and other concurrent writes are lost
-     */
-    record StoreView(String name, int n, boolean lastWriteWins) {}
+            int defaultN) {}
 
     /**
      * A member of the cluster.

@@ -111,7 +111,7 @@ final class Connection {
                 });
     }
 
-    /** Sends a request that changes nothing to any node, and waits for its answer. */
+    /** Sends a request that may be repeated to any node, and waits for its answer. */
     <Q, A> A call(String name, MethodDescriptor<Q, A> method, Q request) {
         FailoverCall.Operation<Q, A> operation =
                 new FailoverCall.Operation<>(name, method, again -> request, null, timeout(), true);

@@ -41,7 +41,7 @@ public final class DynamoClient implements Dynamo {
                 connection.runtime(),
                 new OperationLimit(settings.inFlightMax(), "client.in-flight", () -> {}),
                 connection.ring()::nowMillis,
-                name -> new RemoteByteStore(connection, name));
+                (name, mode) -> RemoteByteStore.open(connection, name, mode));
         this.admin = new RemoteAdmin(connection);
     }
 
@@ -80,7 +80,7 @@ public final class DynamoClient implements Dynamo {
         return connect(DynamoConfig.load(file));
     }
 
-    /** {@inheritDoc} Its calls take at most {@code client.timeout}, unless {@code Option.timeout} is given. */
+    /** {@inheritDoc} The first opening asks a node. Calls take at most {@code client.timeout}, unless {@code Option.timeout} is given. */
     @Override
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
         return stores.open(name, codec, reconciler);
@@ -106,16 +106,6 @@ public final class DynamoClient implements Dynamo {
     @Override
     public ClusterAdmin admin() {
         return admin;
-    }
-
-    /**
-     * Returns whether the mode of a store is {@code lww}, so that its reconciler must be {@link Reconciler#lastWriteWins()}.
-     *
-     * @return its mode, as the cluster has configured it
-     */
-    public boolean isLastWriteWins(String store) {
-        Objects.requireNonNull(store, "store");
-        return connection.ring().isLastWriteWins(store);
     }
 
     RingCache ring() {

@@ -2,13 +2,17 @@ package io.dynamo.client;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
+import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembersRequest;
+import io.dynamo.client.proto.RingRequest;
 import io.dynamo.internal.Failures;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +39,16 @@ final class RemoteAdmin implements ClusterAdmin {
     public Membership members() {
         return MembershipMapper.membership(
                 connection.call("members", AdminGrpc.getMembersMethod(), MembersRequest.getDefaultInstance()));
+    }
+
+    @Override
+    public List<StoreView> stores() {
+        RingRequest request = RingRequest.newBuilder()
+                .setKnownDigest(connection.ring().digest())
+                .build();
+        return connection.call("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
+                .map(store -> new StoreView(store.getName(), ApiMapper.mode(store.getMode()), store.getN()))
+                .toList();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.FailoverCall.Operation;
 import io.dynamo.client.mapping.ApiMapper;
@@ -11,6 +13,8 @@ import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
+import io.dynamo.client.proto.Mode;
+import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
@@ -20,13 +24,27 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends the requests of one store to the nodes of a remote cluster. Thread: any. */
-record RemoteByteStore(Connection connection, String store) implements ByteStore {
+record RemoteByteStore(Connection connection, String store, Mode mode) implements ByteStore {
 
-    @Override
-    public boolean isLastWriteWins() {
-        return connection.ring().isLastWriteWins(store);
+    private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
+
+    /** Has a node define the store or check its mode. Each request does so too, so this need not reach a node. */
+    static RemoteByteStore open(Connection connection, String store, StoreMode mode) {
+        OpenRequest request = OpenRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setMode(ApiMapper.mode(mode))
+                .build();
+        try {
+            connection.call("open " + store, KeyValueGrpc.getOpenMethod(), request);
+        } catch (DynamoException e) {
+            LOG.debug("no node has checked the mode of store {}", store, e);
+        }
+        return new RemoteByteStore(connection, store, request.getMode());
     }
 
     @Override
@@ -46,6 +64,7 @@ record RemoteByteStore(Connection connection, String store) implements ByteStore
         GetRequest request = GetRequest.newBuilder()
                 .setCluster(connection.ring().cluster())
                 .setStore(store)
+                .setMode(mode)
                 .setKey(key)
                 .setOptions(OptionMapper.read(options))
                 .build();
@@ -65,6 +84,7 @@ record RemoteByteStore(Connection connection, String store) implements ByteStore
             DeleteRequest delete = DeleteRequest.newBuilder()
                     .setCluster(connection.ring().cluster())
                     .setStore(store)
+                    .setMode(mode)
                     .setKey(key)
                     .setSeen(ApiMapper.seen(write.seen()))
                     .setOptions(OptionMapper.write(options, null))
@@ -79,6 +99,7 @@ record RemoteByteStore(Connection connection, String store) implements ByteStore
         PutRequest put = PutRequest.newBuilder()
                 .setCluster(connection.ring().cluster())
                 .setStore(store)
+                .setMode(mode)
                 .setKey(key)
                 .setValue(ByteString.copyFrom(write.value()))
                 .setSeen(ApiMapper.seen(write.seen()))
@@ -115,6 +136,7 @@ record RemoteByteStore(Connection connection, String store) implements ByteStore
         KeysRequest request = KeysRequest.newBuilder()
                 .setCluster(connection.ring().cluster())
                 .setStore(store)
+                .setMode(mode)
                 .setPage(ByteString.copyFrom(page))
                 .setOptions(OptionMapper.read(options))
                 .build();

@@ -5,7 +5,6 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
-import io.dynamo.client.proto.StoreSettings;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -232,17 +231,6 @@ final class RingCache {
     /** Returns the cluster's name and id, as its nodes reported them. */
     String cluster() {
         return stores.getCluster();
-    }
-
-    /** Returns whether the mode of a store is {@code lww}. */
-    boolean isLastWriteWins(String store) {
-        RingResponse known = stores;
-        for (StoreSettings settings : known.getStoresList()) {
-            if (settings.getName().equals(store)) {
-                return settings.getLastWriteWins();
-            }
-        }
-        return known.getStoreDefaults().getLastWriteWins();
     }
 
     Duration writeIdRetention() {

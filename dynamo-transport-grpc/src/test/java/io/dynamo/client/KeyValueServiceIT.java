@@ -19,6 +19,7 @@ import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.client.proto.LocateResponse;
+import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.Outcome;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ReadOptions;
@@ -266,9 +267,7 @@ class KeyValueServiceIT {
         assertThat(known.getDigest()).isEqualTo(ring.getDigest());
         assertThat(get("any").getRing()).isEqualTo(ring.getDigest());
         assertThat(ring.getStoreDefaults().getN()).isEqualTo(3);
-        assertThat(ring.getStoresList())
-                .extracting("name", "lastWriteWins")
-                .contains(tuple("last", true), tuple("strict", false));
+        assertThat(ring.getStoresList()).extracting("name", "mode").contains(tuple("last", Mode.MODE_LWW));
     }
 
     @Test

@@ -74,9 +74,14 @@ class ReflectionIT {
                         channel, ServerReflectionRequest.newBuilder().setFileContainingSymbol(service))
                 .getFileDescriptorResponse()
                 .getFileDescriptorProtoList();
-        assertThat(files).hasSize(1);
-        FileDescriptor file =
-                FileDescriptor.buildFrom(FileDescriptorProto.parseFrom(files.get(0)), new FileDescriptor[0]);
+        // The file of the service comes first, then the one that it imports, if any.
+        FileDescriptor[] imported = {};
+        for (int i = files.size() - 1; i >= 0; i--) {
+            imported = new FileDescriptor[] {
+                FileDescriptor.buildFrom(FileDescriptorProto.parseFrom(files.get(i)), imported)
+            };
+        }
+        FileDescriptor file = imported[0];
         return file.findServiceByName(service.substring(service.lastIndexOf('.') + 1));
     }
 

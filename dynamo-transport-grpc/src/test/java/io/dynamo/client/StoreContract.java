@@ -17,6 +17,8 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.StoreView;
 import io.dynamo.api.Trace;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
@@ -431,9 +433,7 @@ abstract class StoreContract extends StoreFixture {
         last.put("k", "zz first", Context.none());
         last.put("k", "aa last", Context.none());
         assertThat(last.get("k").siblings()).containsExactly("aa last");
-        assertThatThrownBy(() -> dynamo.store("latest", Codec.utf8(), Reconciler.lastWriteWins()))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("set stores.latest.mode = lww");
+        assertThat(dynamo.admin().stores()).contains(new StoreView("newest", StoreMode.LWW, 3));
     }
 
     @Test
@@ -484,7 +484,7 @@ abstract class StoreContract extends StoreFixture {
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> texts("last"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("stores.last.mode is lww");
+                .hasMessageContaining("store last is defined with mode = lww");
         assertThatThrownBy(() -> dynamo.store("no name", Codec.bytes(), Reconciler.siblings()))
                 .isInstanceOf(IllegalArgumentException.class);
     }

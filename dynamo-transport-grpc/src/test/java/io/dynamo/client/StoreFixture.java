@@ -31,16 +31,7 @@ abstract class StoreFixture {
 
     @BeforeAll
     void openCluster() {
-        nodes = Clusters.open(
-                3,
-                "stores.last.mode",
-                "lww",
-                "stores.newest.mode",
-                "lww",
-                "storage.engine",
-                "held",
-                "request.timeout",
-                "10s");
+        nodes = Clusters.open(3, "stores.last.mode", "lww", "storage.engine", "held", "request.timeout", "10s");
         dynamo = open(nodes);
     }
 

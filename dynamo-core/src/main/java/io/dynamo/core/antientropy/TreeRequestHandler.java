@@ -72,7 +72,7 @@ final class TreeRequestHandler {
 
     private CompareTreesResponse response(
             CompareTreesRequest request, State state, List<TreeNode> differing, PartitionSummary summary) {
-        // The empty name stands for all stores that the configuration does not name.
+        // The empty name stands for all stores with the default N.
         boolean isRecovering = antiEntropy.services.isRecovering("", request.partition());
         return new CompareTreesResponse(state, differing, isRecovering, summary);
     }

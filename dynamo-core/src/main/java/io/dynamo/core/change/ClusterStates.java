@@ -27,10 +27,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +66,7 @@ public final class ClusterStates {
     private BooleanSupplier isCatchingUp = () -> true;
     // A state is being installed; the next one waits.
     private boolean isBusy;
+    private boolean hasHeardAll;
     private volatile Call stranger = new Call("", 0);
 
     /**
@@ -85,15 +86,8 @@ public final class ClusterStates {
         this.proposer = new Proposer(services, this);
         this.joins = new JoinRequestHandler(services, all, this);
         this.wasRemoved = meta.contains(MetaKey.REMOVED);
-        this.current = withStores(stored);
+        this.current = stored;
         this.latest = current;
-    }
-
-    /** Adds the configured N of each store to a state, as this node may compute its successor. */
-    private ClusterState withStores(ClusterState state) {
-        Map<String, Integer> nByStore = new TreeMap<>();
-        services.settings().stores().forEach((name, store) -> nByStore.put(name, store.n()));
-        return state.withStores(nByStore);
     }
 
     /** Returns the state that this node uses. */
@@ -275,7 +269,7 @@ public final class ClusterStates {
 
     private void follow(ClusterState state, String learnedFrom) {
         if (isAfter(state, latest)) {
-            latest = withStores(state);
+            latest = state;
             services.events()
                     .emit(
                             ClusterChanged.class,
@@ -298,6 +292,10 @@ public final class ClusterStates {
     public void round() {
         paxos.again(current);
         bringIntoUse();
+        if (!hasHeardAll && isCommon(current, current.currentIds())) {
+            hasHeardAll = true;
+            services.stores().defineConfigured(current.latest());
+        }
         lead();
         finishVote();
         callMissing();
@@ -420,7 +418,7 @@ public final class ClusterStates {
         }
     }
 
-    /** Proposes new addresses, and the next phase when all members have done their part; one member does it for all. */
+    /** Proposes new addresses, the N of new stores, and the next phase when it is due; one member does it for all. */
     private void lead() {
         ClusterState state = current;
         if (isBusy || !mayPropose(state) || !isLeader(state)) {
@@ -435,6 +433,11 @@ public final class ClusterStates {
             }
         }
         if (state.phase() == Phase.STABLE) {
+            // A member that is down would block the change, and may know that the store is in use.
+            Map<String, Integer> missing = services.stores().replicasMissingIn(state.owners());
+            if (!missing.isEmpty() && isCommon(state, state.currentIds())) {
+                advance(state, now -> now.define(missing));
+            }
             return;
         }
         for (String id : state.currentIds()) {
@@ -450,12 +453,12 @@ public final class ClusterStates {
                 return;
             }
         }
-        advance(state);
+        advance(state, ClusterState::advance);
     }
 
     /** May have to choose other owners, if one has died. Without a majority, the next round tries again. */
-    private void advance(ClusterState state) {
-        var unused = proposer.changeAtOnce(now -> now == state ? now.advance() : now)
+    private void advance(ClusterState state, UnaryOperator<ClusterState> how) {
+        var unused = proposer.changeAtOnce(now -> now == state ? how.apply(now) : now)
                 .whenComplete((next, failure) -> {
                     if (failure != null && !(failure instanceof IllegalStateException)) {
                         LOG.error("node {}: cannot advance from {}", services.id(), state, failure);

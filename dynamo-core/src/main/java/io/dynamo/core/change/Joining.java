@@ -154,10 +154,11 @@ public final class Joining implements Transport.Receiver {
     private ClusterState first(List<Member> members) {
 
         return ClusterState.founded(
-                Origin.draw(runtime.random("cluster")),
-                members,
-                settings.cluster().partitions(),
-                settings.store("").n());
+                        Origin.draw(runtime.random("cluster")),
+                        members,
+                        settings.cluster().partitions(),
+                        settings.store("").n())
+                .withStores(settings.replicasByStore());
     }
 
     private JoinRequest request() {

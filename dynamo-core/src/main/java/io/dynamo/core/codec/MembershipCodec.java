@@ -5,8 +5,10 @@ import static io.dynamo.core.codec.Fields.wrap;
 import static io.dynamo.core.codec.ForeignText.checked;
 
 import com.google.protobuf.MessageLite;
+import io.dynamo.api.StoreMode;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
+import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
@@ -21,6 +23,7 @@ import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.internal.Stores;
 import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,9 @@ import java.util.TreeMap;
 final class MembershipCodec {
 
     private static final int JOIN_BYTES_MAX = 256 << 10;
+
+    // The index is the number on the wire.
+    private static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
 
     static final List<Row> ROWS = List.of(
             Row.of(
@@ -189,7 +195,15 @@ final class MembershipCodec {
                 .setCatchingUp(handshake.isCatchingUp())
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
-                .setWallMillis(handshake.wallMillis());
+                .setWallMillis(handshake.wallMillis())
+                .setStoresDigest(handshake.stores().digest());
+        handshake
+                .stores()
+                .news()
+                .forEach((name, store) -> out.addStores(Wire.StoreDefinition.newBuilder()
+                        .setName(name)
+                        .setMode(MODES.indexOf(store.mode()))
+                        .setN(store.n())));
         Address address = handshake.address();
         if (address != null) {
             out.setHost(address.host()).setPort(address.port());
@@ -219,7 +233,20 @@ final class MembershipCodec {
                 in.getClusterState(),
                 in.getCopying(),
                 in.getWallMillis(),
-                in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()));
+                in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
+                new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())));
+    }
+
+    private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {
+        Map<String, StoreDefinition> stores = new TreeMap<>();
+        for (Wire.StoreDefinition store : in) {
+            Stores.checkName(checked("store", store.getName()));
+            if (Integer.compareUnsigned(store.getMode(), MODES.size()) >= 0) {
+                throw new IllegalArgumentException("mode " + store.getMode() + "; allowed: 0 to " + (MODES.size() - 1));
+            }
+            stores.put(store.getName(), new StoreDefinition(MODES.get(store.getMode()), store.getN()));
+        }
+        return stores;
     }
 
     private static Wire.Gossip.Builder encode(GossipMessage gossip) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,9 +185,10 @@ public record NodeSettings(
             Optional<Integer> purgeEntries) {}
 
     /**
-     * The settings of a store. All except {@code reconciler} and {@code defaults} must be the same on all nodes.
+     * The settings of a store on this node. Other nodes may have other ones.
      *
-     * @param n the number of replicas of each key, unless it was changed on the running cluster: see {@link Quorums}
+     * @param n the N that the other numbers are meant for; {@link Quorums} has the N in use
+     * @param definition the mode and N, as far as the configuration states them
      * @param durability the meaning of an acknowledgement; empty for the default of the storage engine
      * @param writeBuffer the maximum number of writes that a replica may acknowledge while they are only in memory; empty for none
      * @param blindPut whether a put without a context is accepted
@@ -198,7 +200,7 @@ public record NodeSettings(
      */
     public record StoreSettings(
             int n,
-            Mode mode,
+            StoreDefinition definition,
             Optional<StoreDurability> durability,
             Optional<Integer> writeBuffer,
             boolean blindPut,
@@ -206,14 +208,6 @@ public record NodeSettings(
             Optional<Duration> expiresAfter,
             Optional<String> reconciler,
             RequestDefaults defaults) {}
-
-    /** The treatment of concurrent writes. */
-    public enum Mode {
-        /** All are kept as siblings and merged on read. */
-        SIBLINGS,
-        /** The highest timestamp wins. */
-        LWW
-    }
 
     /** The meaning of an acknowledgement. */
     public enum StoreDurability {
@@ -270,5 +264,16 @@ public record NodeSettings(
      */
     public StoreSettings store(String name) {
         return stores.getOrDefault(name, storeDefaults);
+    }
+
+    /** Returns the N of each store for which the configuration states one. */
+    public Map<String, Integer> replicasByStore() {
+        Map<String, Integer> replicas = new TreeMap<>();
+        stores.forEach((name, store) -> {
+            if (store.definition().hasOwnN()) {
+                replicas.put(name, store.n());
+            }
+        });
+        return replicas;
     }
 }

@@ -9,18 +9,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** N, R and W of each store: as changed on the running cluster, or else as configured. Immutable. Thread: any. */
+/** N, R and W of each store. N is the cluster's; R and W are this node's, unless a command has set them. Immutable. Thread: any. */
 public final class Quorums {
 
     private final StoreQuorum others;
     private final Map<String, StoreQuorum> stores = new TreeMap<>();
 
-    /** Combines the configuration of this node with the changes. */
+    /** Combines the configuration of this node with what the cluster has agreed on. */
     public Quorums(NodeSettings settings, Placement placement) {
-        settings.stores().forEach((name, store) -> stores.put(name, configured(name, store)));
+        StoreQuorum defaults = configured("", settings.storeDefaults());
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
-        StoreQuorum changed = stores.remove("");
-        others = changed == null ? configured("", settings.storeDefaults()) : changed;
+        others = stores.getOrDefault("", defaults);
+        // Configured numbers count only for the N that they were written for.
+        placement.replicas().forEach((name, n) -> {
+            StoreQuorum own = configured(name, settings.store(name));
+            stores.putIfAbsent(name, own.n() == n ? own : new StoreQuorum(name, n, n / 2 + 1, n / 2 + 1));
+        });
+        settings.stores().forEach((name, store) -> {
+            StoreQuorum own = configured(name, store);
+            boolean counts = own.n() == others.n() && (own.r() != defaults.r() || own.w() != defaults.w());
+            stores.putIfAbsent(name, counts ? own : new StoreQuorum(name, others.n(), others.r(), others.w()));
+        });
+        stores.remove("");
     }
 
     private static StoreQuorum configured(String name, StoreSettings store) {
@@ -67,10 +77,5 @@ public final class Quorums {
             throw new IllegalArgumentException(
                     "n = " + wanted.n() + "; allowed: at least " + name + " = " + least.orElse(0) + ", as configured");
         }
-    }
-
-    /** Returns the name of the setting that holds N of a store. */
-    public static String settingOfN(String store) {
-        return store.isEmpty() ? Schema.N.name() : StoreSchema.STORE_N.at(store);
     }
 }

@@ -7,13 +7,17 @@ import java.util.Optional;
 /** Defines the settings of stores and request profiles. */
 final class StoreSchema {
 
-    static final SettingType<Integer> REPLICAS = SettingType.number(1, 50);
-    static final SettingType<Integer> REPLICAS_OR_NONE = SettingType.number(0, 50);
+    static final int REPLICAS_MAX = 50;
+    static final SettingType<Integer> REPLICAS = SettingType.number(1, REPLICAS_MAX);
+    static final SettingType<Integer> REPLICAS_OR_NONE = SettingType.number(0, REPLICAS_MAX);
     static final SettingType<Duration> REQUEST_TIME = SettingType.duration("1ms", "1h");
     static final SettingType<String> FAN_OUT = SettingType.choice("quorum", "all");
 
     static final SettingDefinition<Integer> STORE_N = SettingDefinition.computed(
-            "stores.NAME.n", REPLICAS, "quorum.n", "N of this store. The same on all nodes.");
+            "stores.NAME.n",
+            REPLICAS,
+            "quorum.n",
+            "N of a new store; the cluster learns it. Later only a command changes it.");
     static final SettingDefinition<Integer> STORE_R = SettingDefinition.computed(
             "stores.NAME.r", REPLICAS, "quorum.r, else a majority of the store's N", "R of this store.");
     static final SettingDefinition<Integer> STORE_W = SettingDefinition.computed(
@@ -37,44 +41,41 @@ final class StoreSchema {
             "stores.NAME.timeout", REQUEST_TIME, "request.timeout", "Timeout of a request to this store.");
     static final SettingDefinition<String> STORE_FAN_OUT = SettingDefinition.computed(
             "stores.NAME.fan-out", FAN_OUT, "read.fan-out", "Replicas that a read contacts, see read.fan-out.");
-    static final SettingDefinition<String> STORE_MODE = SettingDefinition.of(
+    static final SettingDefinition<String> STORE_MODE = SettingDefinition.computed(
             "stores.NAME.mode",
             SettingType.choice("siblings", "lww"),
-            "siblings",
-            "Treatment of concurrent writes: siblings (keep all, merge on read) or lww (last write wins). "
-                    + "The same on all nodes.");
+            "lww if first opened with Reconciler.lastWriteWins(), else siblings",
+            "Treatment of concurrent writes in a new store: siblings (keep all, merge on read) or lww (last write "
+                    + "wins). The cluster learns it, and it never changes.");
     static final SettingDefinition<String> STORE_DURABILITY = SettingDefinition.computed(
             "stores.NAME.durability",
             SettingType.choice("sync", "buffered", "one-of-n"),
             "chosen by the storage engine",
             "Meaning of an acknowledgement: sync (synced to disk), buffered (passed to the operating "
-                    + "system), or one-of-n (buffered, and one replica also syncs in the background). The same on all "
-                    + "nodes.");
+                    + "system), or one-of-n (buffered, and one replica also syncs in the background).");
     static final SettingDefinition<Optional<Integer>> STORE_UNSYNCED_WRITES_MAX = SettingDefinition.of(
             "stores.NAME.unsynced-writes-max",
             SettingType.numberOrOff(1, 100_000),
             "off",
             "Maximum number of writes that a replica may acknowledge while they are only in its memory; a "
-                    + "crash of the process loses them. Requires durability = buffered or one-of-n. The same on all "
-                    + "nodes.");
+                    + "crash of the process loses them. Requires durability = buffered or one-of-n.");
     static final SettingDefinition<String> STORE_BLIND_PUT = SettingDefinition.of(
             "stores.NAME.blind-put",
             SettingType.choice("allow", "refuse"),
             "allow",
-            "Whether a put without a context is accepted. The same on all nodes.");
+            "Whether a put without a context is accepted.");
     static final SettingDefinition<Optional<Integer>> STORE_CLOCK_TRUNCATION = SettingDefinition.of(
             "stores.NAME.clock-truncation",
             SettingType.numberOrOff(10, 1_000),
             "off",
             "Maximum number of entries of a version vector, at least 2 N. Above it, a write removes the "
                     + "oldest entries of ended incarnations (Dynamo §4.4). Overwritten and deleted values may then "
-                    + "come back. The same on all nodes.");
+                    + "come back.");
     static final SettingDefinition<Optional<Duration>> STORE_EXPIRES_AFTER = SettingDefinition.of(
             "stores.NAME.expires-after",
             SettingType.durationOrOff("1ms", "3650d"),
             "off",
-            "Default time to live for values written without their own; expired values count as deleted. The "
-                    + "same on all nodes.");
+            "Default time to live for values written without their own; expired values count as deleted.");
     static final SettingDefinition<String> STORE_RECONCILER = SettingDefinition.computed(
             "stores.NAME.reconciler",
             SettingType.choice("siblings", "add-wins-cart", "union-cart"),

@@ -1,6 +1,6 @@
 package io.dynamo.core.config;
 
-import io.dynamo.core.config.NodeSettings.Mode;
+import io.dynamo.api.StoreMode;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
@@ -27,7 +27,7 @@ final class StoresReader {
         Count n = sharedN();
         return new StoreSettings(
                 n.value(),
-                Mode.SIBLINGS,
+                StoreDefinition.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 true,
@@ -62,9 +62,10 @@ final class StoresReader {
 
     private StoreSettings store(String name) {
         Count n = storeN(name);
-        Mode mode = Mode.valueOf(raw.read(StoreSchema.STORE_MODE, name).toUpperCase(Locale.ROOT));
+        StoreMode mode = StoreMode.valueOf(
+                raw.find(StoreSchema.STORE_MODE, name).orElse("undecided").toUpperCase(Locale.ROOT));
         Optional<String> reconciler = raw.find(StoreSchema.STORE_RECONCILER, name);
-        if (mode == Mode.LWW && reconciler.isPresent()) {
+        if (mode == StoreMode.LWW && reconciler.isPresent()) {
             raw.refuse(
                     StoreSchema.STORE_RECONCILER.at(name),
                     "no setting, because " + raw.show(StoreSchema.STORE_MODE.at(name)));
@@ -74,7 +75,7 @@ final class StoresReader {
                         StoreDurability.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_')));
         return new StoreSettings(
                 n.value(),
-                mode,
+                new StoreDefinition(mode, raw.find(StoreSchema.STORE_N, name).orElse(StoreDefinition.UNDECIDED_N)),
                 durability,
                 writeBuffer(name, durability),
                 raw.read(StoreSchema.STORE_BLIND_PUT, name).equals("allow"),

@@ -34,6 +34,9 @@ public record MetaKey(String name) {
     /** The table of all members' data directories, which spreads by gossip. */
     public static final MetaKey DIRECTORIES = new MetaKey("members");
 
+    /** By store: the halves of its definition. They are part of the key, so writes may arrive in any order. */
+    public static final MetaKey STORE = new MetaKey("store/");
+
     /** By member: the data directory with which this node has linked. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 
@@ -52,7 +55,7 @@ public record MetaKey(String name) {
     /** Never stored: deleting it makes a commit that changes nothing. */
     public static final MetaKey NOTHING = new MetaKey("nothing");
 
-    /** Returns the key for one member. */
+    /** Returns the key for one member or store. */
     public MetaKey of(String member) {
         return new MetaKey(name + member);
     }

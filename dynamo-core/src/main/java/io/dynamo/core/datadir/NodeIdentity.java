@@ -74,6 +74,7 @@ public final class NodeIdentity {
             wanted.put(CLUSTER_ID, Long.toString(preset.id()));
             wanted.put(TOKEN_KEY, preset.tokenKey());
         }
+        wanted.putAll(StoredPlacement.ofFirstStores(settings));
         WriteBatch first = put(wanted);
         if (settings.cluster().members().size() > 1) {
             RecoveryState.putUnknown(first);
@@ -136,7 +137,7 @@ public final class NodeIdentity {
         return text.toString();
     }
 
-    private static Map<String, String> parse(byte[] text) {
+    static Map<String, String> parse(byte[] text) {
         Map<String, String> values = new TreeMap<>();
         new String(text, StandardCharsets.UTF_8).lines().forEach(line -> {
             int equals = line.indexOf('=');

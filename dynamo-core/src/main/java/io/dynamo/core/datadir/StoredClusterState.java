@@ -10,6 +10,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 
 /** The cluster state in a data directory. State 0 of a preset cluster follows from its origin and the settings, and is not stored. */
 public final class StoredClusterState {
@@ -48,11 +49,13 @@ public final class StoredClusterState {
         List<Member> members = settings.cluster().members().stream()
                 .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
                 .toList();
+        byte[] identity = Objects.requireNonNullElse(meta.get(MetaKey.IDENTITY), new byte[0]);
         return ClusterState.founded(
-                origin,
-                members,
-                settings.cluster().partitions(),
-                settings.store("").n());
+                        origin,
+                        members,
+                        settings.cluster().partitions(),
+                        settings.store("").n())
+                .withStores(StoredPlacement.firstStores(NodeIdentity.parse(identity)));
     }
 
     /** Returns a batch that stores a state. */

@@ -1,19 +1,11 @@
 package io.dynamo.core.datadir;
 
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.Quorums;
-import io.dynamo.core.ring.StoredKey;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +16,7 @@ final class StoredPlacement {
 
     private static final String MEMBERS = "members";
     private static final String N = "quorum.n";
-    private static final String STORES = "stores.";
-    private static final String OF_STORE = ".n";
+    private static final String N_OF_STORE = "first-n.";
 
     private StoredPlacement() {}
 
@@ -42,36 +33,40 @@ final class StoredPlacement {
         members.sort(null);
         values.put(MEMBERS, String.join(", ", members));
         values.put(N, Integer.toString(settings.storeDefaults().n()));
-        settings.stores().forEach((name, store) -> values.put(STORES + name + OF_STORE, Integer.toString(store.n())));
         return values;
+    }
+
+    /** Returns the N of the stores that a preset cluster begins with. It is stored once, as the configuration may change. */
+    static Map<String, String> ofFirstStores(NodeSettings settings) {
+        Map<String, String> values = new TreeMap<>();
+        settings.replicasByStore().forEach((name, n) -> values.put(N_OF_STORE + name, n.toString()));
+        return values;
+    }
+
+    /** Reads what {@link #ofFirstStores} has returned. */
+    static Map<String, Integer> firstStores(Map<String, String> identity) {
+        Map<String, Integer> replicas = new TreeMap<>();
+        identity.forEach((name, value) -> {
+            if (name.startsWith(N_OF_STORE)) {
+                replicas.put(name.substring(N_OF_STORE.length()), Integer.valueOf(value));
+            }
+        });
+        return replicas;
     }
 
     /**
      * Returns the settings that differ, with both values. A setting that the directory does not name matches
-     * any value. N of a store counts only until it was changed on the running cluster.
+     * any value. The default N counts only until it was changed on the running cluster.
      */
     static List<String> differences(Map<String, String> identity, NodeSettings settings, StorageEngine engine) {
         List<String> differences = new ArrayList<>();
-        Map<String, String> stored = new TreeMap<>(identity);
         Map<String, String> wanted = of(settings);
         MetaStore meta = new MetaStore(engine);
-        for (StoreQuorum changed :
-                StoredClusterState.read(meta, settings).latest().quorums()) {
-            stored.put(Quorums.settingOfN(changed.store()), Integer.toString(changed.n()));
-            wanted.put(Quorums.settingOfN(changed.store()), Integer.toString(changed.n()));
+        if (!meta.contains(MetaKey.CLUSTER_STATE)) {
+            compare(MEMBERS, wanted.get(MEMBERS), identity.get(MEMBERS), differences);
         }
-        for (String name : meta.contains(MetaKey.CLUSTER_STATE) ? List.of(N) : List.of(MEMBERS, N)) {
-            compare(name, wanted.get(name), stored.get(name), differences);
-        }
-        SortedSet<String> stores = new TreeSet<>(stored.keySet());
-        stores.addAll(wanted.keySet());
-        stores.removeIf(name -> !name.startsWith(STORES));
-        for (String name : stores) {
-            String before = stored.getOrDefault(name, stored.get(N));
-            String now = wanted.getOrDefault(name, wanted.get(N));
-            if (!Objects.equals(before, now) && hasData(engine, name, settings)) {
-                compare(name, now, before, differences);
-            }
+        if (!StoredClusterState.read(meta, settings).latest().replicas().containsKey("")) {
+            compare(N, wanted.get(N), identity.get(N), differences);
         }
         return differences;
     }
@@ -80,18 +75,5 @@ final class StoredPlacement {
         if (before != null && !before.equals(now)) {
             differences.add(name + " = " + now + " is configured, the data directory has " + before);
         }
-    }
-
-    private static boolean hasData(StorageEngine engine, String name, NodeSettings settings) {
-        String store = name.substring(STORES.length(), name.length() - OF_STORE.length());
-        for (int partition = 0; partition < settings.cluster().partitions(); partition++) {
-            byte[] range = StoredKey.storeRange(store, partition);
-            try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, range, StoredKey.endOfPartition(partition))) {
-                if (scan.hasNext() && Arrays.mismatch(range, scan.next().getKey()) == range.length) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 }

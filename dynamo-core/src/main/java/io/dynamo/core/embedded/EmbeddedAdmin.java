@@ -6,6 +6,7 @@ import io.dynamo.api.MemberChange;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.StoreView;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
 import io.dynamo.core.embedded.Consequences.Survey;
@@ -22,6 +23,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +71,20 @@ final class EmbeddedAdmin implements ClusterAdmin {
                 ? peer -> peer.isSelf() ? core.isCatchingUp() : peer.isCatchingUp()
                 : peer -> !peer.isLinked();
         return peers.stream().filter(holdsUp).map(Peer::id).toList();
+    }
+
+    @Override
+    public List<StoreView> stores() {
+        SortedSet<String> names = new TreeSet<>(core.stores().all().keySet());
+        names.addAll(settings().stores().keySet());
+        names.addAll(core.membership().state().latest().replicas().keySet());
+        names.remove("");
+        return names.stream()
+                .map(name -> new StoreView(
+                        name,
+                        core.stores().of(name).mode(),
+                        core.routing().quorum(name).n()))
+                .toList();
     }
 
     @Override

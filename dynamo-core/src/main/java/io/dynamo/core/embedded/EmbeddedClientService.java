@@ -2,9 +2,8 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Health;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
-import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
@@ -32,8 +31,8 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
-    public ByteStore store(String name) {
-        return stores.serve(name);
+    public ByteStore store(String name, StoreMode mode) {
+        return node.serve(name, mode);
     }
 
     @Override
@@ -74,21 +73,13 @@ final class EmbeddedClientService implements ClientService {
         List<Member> members = current.stream()
                 .map(member -> new Member(member.id(), member.address(), member.zone()))
                 .toList();
-        List<StoreView> views =
-                node.admin().members().quorums().stream().map(this::view).toList();
         return new RingView(
                 ringDigest(),
                 core.runtime().wallMillis(),
                 core.settings().requests().idTtl(),
                 members,
                 List.copyOf(lists),
-                views.subList(1, views.size()),
-                views.get(0));
-    }
-
-    private StoreView view(StoreQuorum quorum) {
-        NodeSettings.Mode mode = core.settings().store(quorum.store()).mode();
-        return new StoreView(quorum.store(), quorum.n(), mode == NodeSettings.Mode.LWW);
+                routing.quorum("").n());
     }
 
     @Override

@@ -11,15 +11,16 @@ import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
-import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.internal.CallerTimeout;
 import io.dynamo.internal.Stores;
+import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.NodeRuntime;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class EmbeddedNode implements DynamoNode {
 
     private final NodeCore core;
     private final Runnable release;
+    private final ContextTokens tokens;
     private final Stores stores;
     private final NodeInspector inspector;
     private final EmbeddedAdmin admin;
@@ -52,15 +54,11 @@ public final class EmbeddedNode implements DynamoNode {
         this.core = core;
         this.release = release;
 
-        ContextTokens tokens = new ContextTokens(
+        this.tokens = new ContextTokens(
                 core.cluster(),
                 core.membership().state().origin().tokenKey(),
                 core.settings().limits().contextBytesMax());
-        this.stores = new Stores(
-                core.runtime(),
-                core.limit(),
-                core.runtime()::wallMillis,
-                name -> new NodeByteStore(core, name, tokens));
+        this.stores = new Stores(core.runtime(), core.limit(), core.runtime()::wallMillis, this::open);
         this.admin = new EmbeddedAdmin(core);
         this.inspector = new EmbeddedInspector(core, admin);
     }
@@ -75,6 +73,19 @@ public final class EmbeddedNode implements DynamoNode {
         return stores.open(name, codec, reconciler);
     }
 
+    private ByteStore open(String name, StoreMode mode) {
+        core.stores().contradiction(name, core.membership().state().latest()).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
+        return new NodeByteStore(core, name, mode, tokens);
+    }
+
+    /** Opens a store for a remote client. The cluster's definition counts, whatever this node has configured. */
+    ByteStore serve(String name, StoreMode mode) {
+        Stores.checkName(name);
+        return stores.serve(name, new NodeByteStore(core, name, mode, tokens));
+    }
+
     ClientService clientService() {
         return new EmbeddedClientService(this, core, stores);
     }
@@ -84,7 +95,8 @@ public final class EmbeddedNode implements DynamoNode {
     public <V> Store<V> store(String name, Codec<V> codec) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
-        if (core.settings().store(name).mode() == Mode.LWW) {
+        if (core.stores().of(name).mode() == StoreMode.LWW
+                || core.settings().store(name).definition().mode() == StoreMode.LWW) {
             return store(name, codec, Reconciler.lastWriteWins());
         }
         String shipped = core.settings()

@@ -3,10 +3,10 @@ package io.dynamo.core.embedded;
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.ReadPlan;
@@ -43,24 +43,28 @@ final class NodeByteStore implements ByteStore {
     private final ContextTokens tokens;
     private final RequestOptionResolver resolver;
     private final SessionTokens sessions;
-    private final boolean isLastWriteWins;
+    private final StoreMode expected;
     private final Expiry expiry;
 
-    NodeByteStore(NodeCore node, String store, ContextTokens tokens) {
+    /** {@code expected} is the mode that the caller needs; with {@code UNDECIDED}, only a write defines a new store. */
+    NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens) {
         this.node = node;
         this.settings = node.settings();
         this.store = store;
         this.tokens = tokens;
         this.resolver = new RequestOptionResolver(node, store);
         this.sessions = new SessionTokens(settings, tokens, node.runtime()::wallMillis);
-        this.isLastWriteWins = settings.store(store).mode() == Mode.LWW;
+        this.expected = expected;
         this.expiry = new Expiry(
                 settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), 0);
+        checkMode();
     }
 
-    @Override
-    public boolean isLastWriteWins() {
-        return isLastWriteWins;
+    /** Runs for each request, as the definition may have lost to a concurrent one since the store was opened. */
+    private void checkMode() {
+        if (expected != StoreMode.UNDECIDED) {
+            node.stores().use(store, expected);
+        }
     }
 
     @Override
@@ -71,6 +75,7 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
         byte[] keyBytes = bytes(key);
+        checkMode();
         SessionGuarantee session =
                 options.session().isNone() ? SessionGuarantee.NONE : sessions.of(options.session(), store, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
@@ -78,7 +83,9 @@ final class NodeByteStore implements ByteStore {
     }
 
     private Siblings siblings(byte[] key, CoordinatedRead read) {
-        VersionSet visible = isLastWriteWins ? read.set().lastWriteOnly() : read.set();
+        StoreMode mode =
+                expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
+        VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
         for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
             byte[] value = version.value();
@@ -105,6 +112,7 @@ final class NodeByteStore implements ByteStore {
                 write.value(),
                 Objects.requireNonNullElse(write.expiry(), expiry),
                 write.attempt());
+        node.stores().use(store, expected);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, keyBytes, command, plan);
         return converted(sent, done -> receipt(keyBytes, command, done), () -> {
             // Its caller learns the id from an exception, and may retry.

@@ -84,7 +84,7 @@ final class RequestOptionResolver {
 
     /** Checks a number of replicas. A configured one shrinks with the cluster; one that the request names does not. */
     private int count(String name, @Nullable Integer named, int configured, int n, int members) {
-        int count = named == null ? configured : named;
+        int count = named == null ? Math.min(configured, n) : named;
         int least = name.length() == 1 ? 1 : 0;
         if (count < least || count > n) {
             throw new IllegalArgumentException(

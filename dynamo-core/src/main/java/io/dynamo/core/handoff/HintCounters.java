@@ -32,6 +32,7 @@ final class HintCounters {
     // The size of the counted hints.
     private long bytes;
     private Runnable onFirst = () -> {};
+    private Runnable onDoubt = () -> {};
 
     /** A change that is not durable yet, and the bytes that it frees. */
     private record Change(StoredKey key, StoredRecord before, StoredRecord after, long bytesFreed) {}
@@ -76,6 +77,11 @@ final class HintCounters {
     /** Sets a task that runs when the first hint is stored after there was none. */
     void whenNotEmpty(Runnable task) {
         onFirst = task;
+    }
+
+    /** Sets a task that runs when the counts rest on a guess. Counts that are too low would keep hints from their targets. */
+    void whenInDoubt(Runnable task) {
+        onDoubt = task;
     }
 
     long count() {
@@ -170,6 +176,9 @@ final class HintCounters {
             quota.add(size(key, real) - size(key, change.after()));
             bytes += size(key, real) - size(key, change.after());
             count(key, change.after().hint(), real.hint());
+            if (read == null) {
+                onDoubt.run();
+            }
         }
     }
 

@@ -129,6 +129,11 @@ public final class PendingHandoffs implements CommitParticipant {
         hints.counts().reset();
     }
 
+    /** Sets a task that runs on the lane when the hints have to be counted anew: a write and then a read have failed. */
+    public void whenInDoubt(Runnable task) {
+        hints.counts().whenInDoubt(task);
+    }
+
     /** Returns the number of keys to deliver. Hints from before the start are missing until they are counted. */
     public long count() {
         return hints.counts().count() + missedWrites.count();

@@ -17,9 +17,10 @@ record LastHeartbeat(
         boolean isCatchingUp,
         int copying,
         long clusterState,
-        long wallMillis) {
+        long wallMillis,
+        long storesDigest) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, 0, 0, 0);
+    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, 0, 0, 0, 0);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
@@ -28,7 +29,8 @@ record LastHeartbeat(
                 heartbeat.isCatchingUp(),
                 heartbeat.copying(),
                 heartbeat.clusterState(),
-                heartbeat.wallMillis());
+                heartbeat.wallMillis(),
+                heartbeat.stores().digest());
     }
 
     /** Errs on the early side: the member's clock may run 0.2 % slower than this one. */

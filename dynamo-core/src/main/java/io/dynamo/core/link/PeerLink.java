@@ -148,6 +148,11 @@ public final class PeerLink implements Peer {
         return isRemoved;
     }
 
+    /** Returns the digest of the definitions of stores that the member knows, as of its latest heartbeat. */
+    public long storesDigest() {
+        return last.storesDigest();
+    }
+
     public long clusterState() {
         return last.clusterState();
     }

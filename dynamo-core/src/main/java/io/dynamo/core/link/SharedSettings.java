@@ -1,8 +1,6 @@
 package io.dynamo.core.link;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.NodeSettings.StoreSettings;
-import io.dynamo.core.config.Quorums;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
@@ -16,6 +14,8 @@ import java.util.function.Predicate;
 public final class SharedSettings {
 
     private static final List<String> SIZES = List.of("limits.key", "limits.value", "limits.record");
+
+    private static final String N = "quorum.n";
 
     private SharedSettings() {}
 
@@ -32,24 +32,10 @@ public final class SharedSettings {
         // A tombstone is purged when no session or retry can refer to the deleted value any more, on any node.
         agreed.put("write-id.retention", requests.idTtl().toString());
         agreed.put("session.lifetime", requests.sessionLifetime().toString());
-        put(agreed, "quorum", settings.storeDefaults());
-        settings.stores().forEach((name, store) -> put(agreed, "stores." + name, store));
+        agreed.put(N, Integer.toString(settings.storeDefaults().n()));
         List<Handshake.Setting> list = new ArrayList<>(agreed.size());
         agreed.forEach((name, value) -> list.add(new Handshake.Setting(name, value)));
         return list;
-    }
-
-    private static void put(Map<String, String> agreed, String prefix, StoreSettings store) {
-        agreed.put(prefix + ".n", Integer.toString(store.n()));
-        agreed.put(prefix + ".mode", store.mode().toString());
-        agreed.put(
-                prefix + ".durability", store.durability().map(Object::toString).orElse("the engine's default"));
-        store.expiresAfter().ifPresent(after -> agreed.put(prefix + ".expires-after", after.toString()));
-        store.writeBuffer().ifPresent(most -> agreed.put(prefix + ".unsynced-writes-max", Integer.toString(most)));
-        agreed.put(prefix + ".blind-put", store.blindPut() ? "allow" : "refuse");
-        agreed.put(
-                prefix + ".clock-truncation",
-                store.clockTruncation().map(Object::toString).orElse("off"));
     }
 
     /** Returns why two nodes cannot link by their settings; empty if they can. */
@@ -67,14 +53,13 @@ public final class SharedSettings {
     }
 
     /**
-     * Returns the names and both values of settings that differ. N of a store counts until it was changed.
+     * Returns the names and both values of settings that differ. The default N counts until it was changed.
      */
     public static List<String> differences(
             List<Handshake.Setting> here, List<Handshake.Setting> there, ClusterState state) {
-        List<String> changed = state.latest().quorums().stream()
-                .map(quorum -> Quorums.settingOfN(quorum.store()))
-                .toList();
-        Predicate<Handshake.Setting> counts = setting -> !changed.contains(setting.name());
+        boolean isNChanged = state.latest().replicas().containsKey("");
+        Predicate<Handshake.Setting> counts =
+                setting -> !(isNChanged && setting.name().equals(N));
         return differences(
                 here.stream().filter(counts).toList(),
                 there.stream().filter(counts).toList());

@@ -1,6 +1,7 @@
 package io.dynamo.core.membership;
 
 import io.dynamo.core.change.ClusterStates;
+import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.link.HeartbeatTimes;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.StaleDiskDetector;
@@ -10,7 +11,9 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -63,9 +66,33 @@ final class Heartbeats {
     /**
      * Creates the next heartbeat.
      *
-     * @param isLinked whether the two are linked: then the receiver has the settings and the purge progress
+     * @param isLinked whether the two are linked: then the receiver has the settings, the stores and the purge progress
      */
     Handshake next(PeerLink to, boolean isLinked) {
+        return next(
+                isLinked, isLinked ? Collections.emptyMap() : services.stores().all());
+    }
+
+    /** Creates the heartbeat of a round. It repeats the definitions of stores as long as the receiver has other ones. */
+    Handshake regular(PeerLink to) {
+        boolean isLinked = to.isLinked();
+        return to.storesDigest() == services.stores().digest()
+                ? next(to, isLinked)
+                : next(isLinked, services.stores().all());
+    }
+
+    /** Sends a new definition to all linked members, ahead of the first request to its store. */
+    void announce(Collection<PeerLink> links, String store, StoreDefinition definition) {
+        sendToLinked(links, Collections.singletonMap(store, definition));
+    }
+
+    private void sendToLinked(Collection<PeerLink> links, Map<String, StoreDefinition> news) {
+        links.stream()
+                .filter(link -> !link.isSelf() && !link.isRemoved() && link.isLinked())
+                .forEach(link -> link.sendUnlinked(next(true, news)));
+    }
+
+    private Handshake next(boolean isLinked, Map<String, StoreDefinition> news) {
         // Read first: this node's progress in an earlier state must not count for this one.
         long stateNumber = states.number();
         return new Handshake(
@@ -81,7 +108,8 @@ final class Heartbeats {
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),
-                states.keepsAddresses() ? states.ownAddress() : null);
+                states.keepsAddresses() ? states.ownAddress() : null,
+                new Handshake.Definitions(services.stores().digest(), news));
     }
 
     /**
@@ -89,9 +117,7 @@ final class Heartbeats {
      */
     void sendIfAllAreLinked(Collection<PeerLink> links) {
         if (links.stream().allMatch(link -> link.isLinked() || link.isRemoved())) {
-            links.stream()
-                    .filter(link -> !link.isSelf() && !link.isRemoved())
-                    .forEach(link -> link.sendUnlinked(next(link, true)));
+            sendToLinked(links, Collections.emptyMap());
         }
     }
 

@@ -30,6 +30,7 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -119,6 +120,10 @@ public final class Membership {
     public void start(Consumer<Peer> whenLinked, Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
         onLinked = whenLinked;
         heartbeats.setBackground(load, catchingUp);
+        if (state().currentIds().size() == 1) {
+            services.stores().learn(Collections.emptyMap());
+        }
+        services.stores().onDefined((store, definition) -> heartbeats.announce(links.values(), store, definition));
         services.control().execute(() -> states.start(catchingUp));
         roundDueNanos = services.runtime().nanoTime();
         listeningNanos = roundDueNanos;
@@ -198,7 +203,7 @@ public final class Membership {
                 }
             }
             if (!link.isSelf() && !link.isRemoved() && (sendsToAll || !link.isLinked() || link.isCatchingUp())) {
-                link.sendUnlinked(heartbeats.next(link, link.isLinked()));
+                link.sendUnlinked(heartbeats.regular(link));
             }
         }
         roundDueNanos = now + ROUND_NANOS;
@@ -303,6 +308,14 @@ public final class Membership {
      */
     public boolean isTooOld(Envelope envelope) {
         return heartbeats.isTooOld(envelope);
+    }
+
+    /** Learns the stores in a linked member's heartbeat as it arrives: the next frame may be a write to one of them. */
+    public void learnStores(String from, Handshake heartbeat) {
+        PeerLink link = links.get(from);
+        if (link != null && !link.isRemoved() && heartbeat.session() != 0 && heartbeat.session() == link.session()) {
+            services.stores().learn(heartbeat.stores().news());
+        }
     }
 
     /** Handles a heartbeat, an answer to one, or a gossip message. */
@@ -462,6 +475,7 @@ public final class Membership {
     private void accept(PeerLink link, Handshake handshake) {
         boolean isNew = link.session() != handshake.session();
         long now = services.runtime().nanoTime();
+        services.stores().learn(handshake.stores().news());
         link.linked(handshake, now);
         services.incarnations()
                 .runs()

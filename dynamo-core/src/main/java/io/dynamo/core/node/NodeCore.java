@@ -16,6 +16,7 @@ import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.NodeIdentity;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.events.EventLog;
 import io.dynamo.core.events.EventSink;
@@ -35,6 +36,7 @@ import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -255,6 +257,9 @@ public final class NodeCore {
 
     private void receive(Envelope envelope) {
         Message message = envelope.message();
+        if (message instanceof Handshake heartbeat) {
+            membership.learnStores(envelope.from(), heartbeat);
+        }
         if (message instanceof Message.Notice) {
             countDropped(services.control().offer(() -> membership.onMessage(envelope), queueMax()));
             return;
@@ -430,6 +435,10 @@ public final class NodeCore {
 
     public NodeSettings settings() {
         return services.settings();
+    }
+
+    public StoreDefinitions stores() {
+        return services.stores();
     }
 
     public StorageEngine engine() {

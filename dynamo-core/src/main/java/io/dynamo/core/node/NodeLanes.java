@@ -93,7 +93,7 @@ final class NodeLanes implements Lanes {
         BackgroundMemory memory = new BackgroundMemory(limits.backgroundBytesMax());
         this.node = node;
         this.links = links;
-        this.policies = new StorePolicies(node.settings(), host.defaultDurability());
+        this.policies = new StorePolicies(node.settings(), node.stores(), host.defaultDurability());
         this.pace = new PutPace(node.engine(), policies.tombstoneLifetime(), runtime.nanoTime());
         this.hints = new HintQuota(limits.hints().bytesMax());
         this.throttle = new BackgroundThrottle(
@@ -135,6 +135,7 @@ final class NodeLanes implements Lanes {
                         requests::mayHold,
                         (key, beforeNanos) -> handoff.mayHold(key),
                         (key, beforeNanos) -> antiEntropy.isComparing(key.partition(), beforeNanos)));
+        data.handoffs().whenInDoubt(() -> lane.executeLater(() -> recountHints(lanes.get(number))));
         RequestHandlers handlers = new RequestHandlers();
         new ReplicaRequestHandler(services, data.handoffs(), coordinator).register(handlers);
         antiEntropy.register(handlers);
@@ -231,6 +232,11 @@ final class NodeLanes implements Lanes {
         }
     }
 
+    private void recountHints(NodeLane lane) {
+        lane.data().handoffs().countAnew();
+        findHints(lane);
+    }
+
     private void findHints(NodeLane lane) {
         try {
             if (lane.data().handoffs().countMore()) {
@@ -312,8 +318,7 @@ final class NodeLanes implements Lanes {
         Runnable laneDone = countdown(lanes.size(), done);
         onEach(lane -> {
             lane.data().replica().forgetCached();
-            lane.data().handoffs().countAnew();
-            findHints(lane);
+            recountHints(lane);
             laneDone.run();
         });
     }

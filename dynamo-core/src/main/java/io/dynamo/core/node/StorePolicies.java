@@ -1,9 +1,10 @@
 package io.dynamo.core.node;
 
+import io.dynamo.api.StoreMode;
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.tombstone.PurgeLane;
@@ -11,20 +12,18 @@ import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
 
-/** Derives the policy of each store, and that of purging, from the configuration. Thread: any. */
+/** Derives the policy of each store, and that of purging, from its definition and the configuration. Thread: any. */
 final class StorePolicies {
 
     private final NodeSettings settings;
     private final Durability defaultDurability;
-    private final Map<String, StorePolicy> configured = new TreeMap<>();
+    private final StoreDefinitions definitions;
 
-    StorePolicies(NodeSettings settings, Durability defaultDurability) {
+    StorePolicies(NodeSettings settings, StoreDefinitions definitions, Durability defaultDurability) {
         this.settings = settings;
         this.defaultDurability = defaultDurability;
-        settings.stores().forEach((name, store) -> configured.put(name, policy(name, store)));
+        this.definitions = definitions;
     }
 
     /**
@@ -53,11 +52,7 @@ final class StorePolicies {
     }
 
     StorePolicy policy(String name) {
-        StorePolicy known = configured.get(name);
-        return known != null ? known : policy(name, settings.storeDefaults());
-    }
-
-    private StorePolicy policy(String name, StoreSettings store) {
+        StoreSettings store = settings.store(name);
         Durability durability = store.durability()
                 .map(chosen -> chosen == StoreDurability.SYNC ? Durability.SYNC : Durability.BUFFERED)
                 .orElse(defaultDurability);
@@ -66,7 +61,7 @@ final class StorePolicies {
                 name,
                 new RecordPolicy(
                         durability,
-                        store.mode() == Mode.LWW,
+                        definitions.of(name).mode() == StoreMode.LWW,
                         store.clockTruncation().orElse(Truncation.OFF),
                         false,
                         store.writeBuffer().orElse(0)),

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ public final class ClusterState {
     private static final long NUMBERS_PER_ERA = 1_000_000_000;
 
     private final Origin origin;
-    private final ConfiguredN configuredN;
+    private final int firstN;
     private final long number;
     private final Phase phase;
     private final List<Member> members;
@@ -118,14 +119,14 @@ public final class ClusterState {
 
     ClusterState(
             Origin origin,
-            ConfiguredN configuredN,
+            int firstN,
             long number,
             Phase phase,
             List<Member> members,
             Placement owners,
             @Nullable Placement next) {
         this.origin = origin;
-        this.configuredN = configuredN;
+        this.firstN = firstN;
         this.number = number;
         this.phase = phase;
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
@@ -146,13 +147,23 @@ public final class ClusterState {
     /** Creates state 0 of a cluster. Nodes that have the same arguments create the same one. */
     public static ClusterState founded(Origin origin, List<Member> members, int partitions, int n) {
         List<RingMember> onRing = members.stream().map(Member::onRing).toList();
-        return new ClusterState(
-                origin, new ConfiguredN(n), 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+        return new ClusterState(origin, n, 0, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 
-    /** Returns the same state, whose successors also move few copies of stores with their own N. That is not encoded. */
+    /** Returns the same state with stores that have their own N. No data moves, so this is for state 0. */
     public ClusterState withStores(Map<String, Integer> nByStore) {
-        return new ClusterState(origin, new ConfiguredN(firstN(), nByStore), number, phase, members, owners, next);
+        return with(number, phase, members, owners.withReplicas(nByStore), next);
+    }
+
+    /** Returns the successor in which new stores get their own N. What was written with the default N moves. */
+    public ClusterState define(Map<String, Integer> nByStore) {
+        Map<String, Integer> unmoved = new TreeMap<>(nByStore);
+        unmoved.values().removeIf(n -> n != defaultN());
+        return withStores(unmoved).change(all -> all, latest().withReplicas(nByStore));
+    }
+
+    private int defaultN() {
+        return owners.replicas().getOrDefault("", firstN);
     }
 
     /** Returns the number of this state, which is higher than those of all earlier ones. */
@@ -386,7 +397,7 @@ public final class ClusterState {
                     all.replaceAll(one -> isOwner(one) ? one.staying() : one.as(Standing.REMOVED));
                     return all;
                 },
-                owners.quorums());
+                owners);
     }
 
     /**
@@ -400,13 +411,8 @@ public final class ClusterState {
             return this;
         }
         // The configuration may change meanwhile, and the current owners must not.
-        Placement explicit = owners.with(both(List.of(configured), owners.quorums()));
-        return with(number, phase, members, explicit, next)
-                .change(all -> all, both(latest().quorums(), List.of(wanted)));
-    }
-
-    private static List<StoreQuorum> both(List<StoreQuorum> first, List<StoreQuorum> second) {
-        return Stream.concat(first.stream(), second.stream()).toList();
+        Placement explicit = owners.with(List.of(configured)).with(owners.quorums());
+        return with(number, phase, members, explicit, next).change(all -> all, latest().with(List.of(wanted)));
     }
 
     /** Returns the next owners, or the current ones if no partition moves. */
@@ -430,12 +436,12 @@ public final class ClusterState {
 
     /** Returns the default N of state 0. */
     int firstN() {
-        return configuredN.first();
+        return firstN;
     }
 
     private ClusterState with(
             long newNumber, Phase newPhase, List<Member> all, Placement current, @Nullable Placement then) {
-        return new ClusterState(origin, configuredN, newNumber, newPhase, all, current, then);
+        return new ClusterState(origin, firstN, newNumber, newPhase, all, current, then);
     }
 
     private boolean isOwner(Member member) {
@@ -450,10 +456,10 @@ public final class ClusterState {
     }
 
     private ClusterState change(UnaryOperator<List<Member>> how) {
-        return change(how, latest().quorums());
+        return change(how, latest());
     }
 
-    private ClusterState change(UnaryOperator<List<Member>> how, List<StoreQuorum> quorums) {
+    private ClusterState change(UnaryOperator<List<Member>> how, Placement stores) {
         if (isSwitching()) {
             throw new IllegalStateException("another change is about to end: try again in a second");
         }
@@ -463,8 +469,11 @@ public final class ClusterState {
                 .map(Member::onRing)
                 .sorted(Comparator.comparing(RingMember::id))
                 .toList();
-        Placement then = Rebalancing.of(owners, to, configuredN.inUse(owners)).with(quorums);
-        ClusterStateCodec.checkFits(all.size(), then.quorums().size());
+        List<Integer> inUse = Stream.concat(Stream.of(defaultN()), owners.replicas().values().stream())
+                .distinct()
+                .toList();
+        Placement then = Rebalancing.of(owners, to, inUse).withStoresOf(stores);
+        ClusterStateCodec.checkFits(all.size(), then.replicas().size());
         return then.digest() == owners.digest()
                 ? with(number + 1, Phase.STABLE, withoutLeaving(all), then, null)
                 : with(number + 1, Phase.COPYING, all, owners, then);
@@ -481,7 +490,7 @@ public final class ClusterState {
             throw new IllegalStateException("no partition moves in state " + number);
         }
         if (isTurningBack()) {
-            return with(number, Phase.STABLE, members, owners, null).change(same -> same, then.quorums());
+            return with(number, Phase.STABLE, members, owners, null).change(same -> same, then);
         }
         if (phase == Phase.COPYING) {
             return with(number + 1, Phase.SWITCHING, members, owners, then);

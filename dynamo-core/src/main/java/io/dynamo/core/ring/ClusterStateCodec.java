@@ -14,13 +14,15 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
 public final class ClusterStateCodec {
 
-    private static final byte FORMAT = 7;
+    private static final byte FORMAT = 8;
     // The index in these lists is the number on disk: append, never reorder.
     private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.COPYING, Phase.SWITCHING);
     private static final List<Standing> STANDINGS = List.of(Standing.JOINED, Standing.LEAVING, Standing.REMOVED);
@@ -84,6 +86,11 @@ public final class ClusterStateCodec {
             for (int partition = 0; partition < placement.partitions(); partition++) {
                 out.writeShort(places[placement.owner(partition)]);
             }
+            out.writeInt(placement.replicas().size());
+            for (Map.Entry<String, Integer> store : placement.replicas().entrySet()) {
+                out.writeUTF(store.getKey());
+                out.writeInt(store.getValue());
+            }
             out.writeInt(placement.quorums().size());
             for (StoreQuorum quorum : placement.quorums()) {
                 out.writeUTF(quorum.store());
@@ -131,7 +138,7 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("no owners");
             }
             Placement next = read(in, members, partitions);
-            return new ClusterState(origin, new ConfiguredN(n), number, phase, members, owners, next);
+            return new ClusterState(origin, n, number, phase, members, owners, next);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }
@@ -159,11 +166,16 @@ public final class ClusterStateCodec {
                 .mapToObj(place -> members.get(place).onRing())
                 .toList();
         Arrays.setAll(places, partition -> Arrays.binarySearch(owning, places[partition]));
+        Map<String, Integer> replicas = new TreeMap<>();
+        for (int left = atMost(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
+            StoreQuorum checked = new StoreQuorum(in.readUTF(), in.readInt(), 1, 1);
+            replicas.put(checked.store(), checked.n());
+        }
         List<StoreQuorum> quorums = new ArrayList<>();
         for (int left = atMost(in.readInt() + 1, QUORUMS_MAX); left > 1; left--) {
             quorums.add(new StoreQuorum(in.readUTF(), in.readInt(), in.readInt(), in.readInt()));
         }
-        return Placement.withOwners(onRing, places).with(quorums);
+        return Placement.withOwners(onRing, places).withReplicas(replicas).with(quorums);
     }
 
     private static long checksum(byte[] bytes, int end) {

@@ -8,32 +8,37 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The first owner and the preference list of each partition (Dynamo §4.3). Immutable; every node computes the same placement
  * from the same members.
  *
  * <p>A preference list starts at the first owner of the partition and walks the ring clockwise, taking each physical
- * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). N is configured, or
- * was changed on the running cluster: then the placement has it.
+ * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). The placement has
+ * each N other than the configured default.
  */
 public final class Placement {
 
     private final List<RingMember> members;
     private final int[] owners;
     private final int[][] lists;
+    private final SortedMap<String, Integer> replicas;
     private final List<StoreQuorum> quorums;
     private final long digest;
 
-    private Placement(List<RingMember> members, int[] owners, List<StoreQuorum> quorums) {
+    private Placement(
+            List<RingMember> members, int[] owners, SortedMap<String, Integer> replicas, List<StoreQuorum> quorums) {
         this.members = members;
         this.owners = owners;
+        this.replicas = replicas;
         this.quorums = quorums;
         this.lists = new int[owners.length][];
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
@@ -58,7 +63,7 @@ public final class Placement {
                 members.stream().sorted(Comparator.comparing(RingMember::id)).toList();
         checkCount(sorted.size(), partitions);
         checkIds(sorted);
-        return new Placement(sorted, PartitionAssignment.deal(sorted, partitions), List.of());
+        return new Placement(sorted, PartitionAssignment.deal(sorted, partitions), new TreeMap<>(), List.of());
     }
 
     /**
@@ -76,7 +81,7 @@ public final class Placement {
                         + " of " + members.size());
             }
         }
-        return new Placement(List.copyOf(members), owners.clone(), List.of());
+        return new Placement(List.copyOf(members), owners.clone(), new TreeMap<>(), List.of());
     }
 
     static void checkCount(int members, int partitions) {
@@ -96,11 +101,30 @@ public final class Placement {
         }
     }
 
-    /** Returns the same owners of partitions with other quorums. The last one of each store counts. */
+    /** Returns the same placement with more changed quorums. The last one of each store counts. */
     Placement with(Collection<StoreQuorum> changed) {
         SortedMap<String, StoreQuorum> byStore = new TreeMap<>();
-        changed.forEach(quorum -> byStore.put(quorum.store(), quorum));
-        return new Placement(members, owners, List.copyOf(byStore.values()));
+        Stream.concat(quorums.stream(), changed.stream()).forEach(quorum -> byStore.put(quorum.store(), quorum));
+        SortedMap<String, Integer> all = new TreeMap<>(replicas);
+        byStore.forEach((store, quorum) -> all.put(store, quorum.n()));
+        return new Placement(members, owners, all, List.copyOf(byStore.values()));
+    }
+
+    /** Returns the same placement with an N for stores that have none of their own yet. */
+    Placement withReplicas(Map<String, Integer> nByStore) {
+        SortedMap<String, Integer> all = new TreeMap<>(nByStore);
+        all.putAll(replicas);
+        return new Placement(members, owners, all, quorums);
+    }
+
+    /** Returns the same owners of partitions with the N, R and W of another placement. */
+    Placement withStoresOf(Placement other) {
+        return new Placement(members, owners, other.replicas, other.quorums);
+    }
+
+    /** Returns the N of each store that has its own. The empty name stands for a changed default. */
+    public SortedMap<String, Integer> replicas() {
+        return Collections.unmodifiableSortedMap(replicas);
     }
 
     /** Returns N, R and W of the stores for which they were changed on the running cluster, sorted by name. */
@@ -110,13 +134,7 @@ public final class Placement {
 
     /** Returns whether each store has as many replicas as in another placement. */
     public boolean hasSameN(Placement other) {
-        return replicas().equals(other.replicas());
-    }
-
-    private String replicas() {
-        return quorums.stream()
-                .map(quorum -> quorum.store() + '\0' + quorum.n() + '\0')
-                .collect(Collectors.joining());
+        return replicas.equals(other.replicas);
     }
 
     /**
@@ -245,7 +263,7 @@ public final class Placement {
                 sha.update((member.id() + '\0' + member.weight() + '\0' + member.zone() + '\0')
                         .getBytes(StandardCharsets.UTF_8));
             }
-            sha.update(replicas().getBytes(StandardCharsets.UTF_8));
+            replicas.forEach((store, n) -> sha.update((store + '\0' + n + '\0').getBytes(StandardCharsets.UTF_8)));
             ByteBuffer table = ByteBuffer.allocate(owners.length * Integer.BYTES);
             table.asIntBuffer().put(owners);
             return ByteBuffer.wrap(sha.digest(table.array())).getLong();

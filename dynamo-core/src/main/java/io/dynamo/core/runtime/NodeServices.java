@@ -4,6 +4,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.ring.ClusterState;
@@ -22,6 +23,7 @@ public record NodeServices(
         StorageEngine engine,
         IncarnationStore incarnations,
         RecoveryState recovery,
+        StoreDefinitions stores,
         NodeStats stats,
         EventSink events,
         StopReason stopReason,
@@ -41,6 +43,7 @@ public record NodeServices(
                 engine,
                 incarnations,
                 new RecoveryState(runtime, engine),
+                new StoreDefinitions(settings, runtime, new MetaStore(engine)),
                 new NodeStats(),
                 new EventSink(settings.nodeId(), runtime),
                 stopReason,

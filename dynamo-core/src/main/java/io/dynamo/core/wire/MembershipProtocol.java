@@ -1,8 +1,10 @@
 package io.dynamo.core.wire;
 
+import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.spi.Address;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +44,12 @@ public final class MembershipProtocol {
             long clusterState,
             int copying,
             long wallMillis,
-            @Nullable Address address)
+            @Nullable Address address,
+            Definitions stores)
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 12;
+        public static final int PROTOCOL = 13;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -84,6 +87,18 @@ public final class MembershipProtocol {
 
             /** No background work, at full rate. */
             public static final Background NONE = new Background(1, false);
+        }
+
+        /**
+         * The stores that a node knows.
+         *
+         * @param digest the digest of all its definitions
+         * @param news the definitions that the receiver may lack
+         */
+        public record Definitions(long digest, Map<String, StoreDefinition> news) {
+
+            /** No store is defined. */
+            public static final Definitions NONE = new Definitions(0, Collections.emptyMap());
         }
 
         /** A setting that must be equal on all nodes. */

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.fail;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.merkle.Digest;
@@ -113,7 +115,8 @@ class MessageCodecTest {
             0,
             0,
             1_700_000_000_000L,
-            null);
+            null,
+            new Handshake.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))));
 
     /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
@@ -226,7 +229,8 @@ class MessageCodecTest {
                         0,
                         0,
                         0,
-                        null));
+                        null,
+                        Handshake.Definitions.NONE));
     }
 
     private static List<Message> ofThoseWhoForget() {
@@ -240,7 +244,38 @@ class MessageCodecTest {
         Handshake.DirectoryState state = Handshake.DirectoryState.started(0);
         Address address = new Address("db-1", 7101);
         return new Handshake(
-                "shop", 5, new byte[] {9}, 1, List.of(), 0, state, Handshake.Background.NONE, false, 7, 12, 0, address);
+                "shop",
+                5,
+                new byte[] {9},
+                1,
+                List.of(),
+                0,
+                state,
+                Handshake.Background.NONE,
+                false,
+                7,
+                12,
+                0,
+                address,
+                Handshake.Definitions.NONE);
+    }
+
+    private static Handshake withState(Handshake.DirectoryState state) {
+        return new Handshake(
+                "shop",
+                2,
+                new byte[] {9},
+                1,
+                List.of(),
+                0,
+                state,
+                Handshake.Background.NONE,
+                false,
+                0,
+                0,
+                0,
+                null,
+                Handshake.Definitions.NONE);
     }
 
     private static List<Message> ofHeartbeats() {
@@ -260,7 +295,8 @@ class MessageCodecTest {
                         0,
                         0,
                         0,
-                        null),
+                        null,
+                        Handshake.Definitions.NONE),
                 new Handshake(
                         "shop",
                         2,
@@ -274,7 +310,8 @@ class MessageCodecTest {
                         0,
                         0,
                         0,
-                        null));
+                        null,
+                        Handshake.Definitions.NONE));
     }
 
     private static List<Message> ofThoseOnAnOlderCopy() {
@@ -287,34 +324,8 @@ class MessageCodecTest {
                 List.of(new PurgeProgress(3, 9, 1_650_000_000_000L, 8), new PurgeProgress(300, 1, 0, 0)));
         return List.of(
                 new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302),
-                new Handshake(
-                        "shop",
-                        2,
-                        new byte[] {9},
-                        1,
-                        List.of(),
-                        0,
-                        told,
-                        Handshake.Background.NONE,
-                        false,
-                        0,
-                        0,
-                        0,
-                        null),
-                new Handshake(
-                        "shop",
-                        2,
-                        new byte[] {9},
-                        1,
-                        List.of(),
-                        0,
-                        new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of()),
-                        Handshake.Background.NONE,
-                        false,
-                        0,
-                        0,
-                        0,
-                        null));
+                withState(told),
+                withState(new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of())));
     }
 
     private static Message ofAValueThatExpires() {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.api.StoreMode;
 import io.dynamo.core.config.NodeSettings.Member;
-import io.dynamo.core.config.NodeSettings.Mode;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
@@ -111,7 +111,7 @@ final class SettingsReaderTest {
         assertThat(node.store("log"))
                 .isEqualTo(new StoreSettings(
                         1,
-                        Mode.LWW,
+                        new StoreDefinition(StoreMode.LWW, 1),
                         Optional.of(StoreDurability.BUFFERED),
                         Optional.of(1000),
                         false,
@@ -343,7 +343,7 @@ final class SettingsReaderTest {
     private static StoreSettings store(int n, int r, int w, int pr, int pw, int durable) {
         return new StoreSettings(
                 n,
-                Mode.SIBLINGS,
+                StoreDefinition.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 true,

@@ -47,7 +47,8 @@ class PeerLinkTest {
                 0,
                 0,
                 0,
-                null);
+                null,
+                Handshake.Definitions.NONE);
     }
 
     @Test

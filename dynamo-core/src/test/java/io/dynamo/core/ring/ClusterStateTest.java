@@ -109,7 +109,10 @@ class ClusterStateTest {
                 .isEqualTo(takenByNewMember(raised))
                 .isNotEqualTo(takenByNewMember(three));
         assertThat(takenByNewMember(lowered)).isEqualTo(takenByNewMember(three));
-        assertThat(ClusterStateCodec.encode(configured)).isEqualTo(ClusterStateCodec.encode(three));
+        assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(configured))
+                        .owners()
+                        .replicas())
+                .isEqualTo(Map.of("carts", 5));
     }
 
     private static BitSet takenByNewMember(ClusterState state) {
@@ -120,7 +123,7 @@ class ClusterStateTest {
     void stateOfAnotherFormat_isRefusedByName() {
         byte[] bytes = ClusterStateCodec.encode(THREE);
         bytes[0] = 4;
-        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 7");
+        assertThatThrownBy(() -> ClusterStateCodec.decode(bytes)).hasMessageContaining("format 4; allowed: 8");
     }
 
     @Test

@@ -19,7 +19,6 @@ public final class WideClusters {
     public static ClusterState of(List<Member> members, int owners, int partitions) {
         List<RingMember> onRing =
                 members.stream().limit(owners).map(Member::onRing).toList();
-        return new ClusterState(
-                Origin.NONE, new ConfiguredN(3), 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
+        return new ClusterState(Origin.NONE, 3, 1, Phase.STABLE, members, Placement.of(onRing, partitions), null);
     }
 }

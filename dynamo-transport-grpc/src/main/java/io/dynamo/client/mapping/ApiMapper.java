@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteName;
@@ -127,5 +129,22 @@ public final class ApiMapper {
                 response.getSessionExpired(),
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()));
+    }
+
+    public static Mode mode(StoreMode mode) {
+        return switch (mode) {
+            case UNDECIDED -> Mode.MODE_UNSPECIFIED;
+            case LWW -> Mode.MODE_LWW;
+            case SIBLINGS -> Mode.MODE_SIBLINGS;
+        };
+    }
+
+    public static StoreMode mode(Mode mode) {
+        return switch (mode) {
+            case MODE_UNSPECIFIED -> StoreMode.UNDECIDED;
+            case MODE_LWW -> StoreMode.LWW;
+            case MODE_SIBLINGS -> StoreMode.SIBLINGS;
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown mode; allowed: MODE_LWW, MODE_SIBLINGS");
+        };
     }
 }

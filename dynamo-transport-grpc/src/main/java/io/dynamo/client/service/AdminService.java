@@ -2,6 +2,8 @@ package io.dynamo.client.service;
 
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Health;
+import io.dynamo.api.StoreView;
+import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.AdminGrpc;
@@ -60,8 +62,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setNowMillis(ring.nowMillis())
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
-                    .setStoreDefaults(store(ring.storeDefaults()));
-            ring.stores().forEach(store -> response.addStores(store(store)));
+                    .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
+            node.admin().stores().forEach(store -> response.addStores(store(store)));
             if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
                 ring.members().forEach(member -> response.addMembers(member(member)));
                 ring.preferenceLists()
@@ -72,11 +74,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         });
     }
 
-    private static StoreSettings store(ClientService.StoreView store) {
+    private static StoreSettings store(StoreView store) {
         return StoreSettings.newBuilder()
                 .setName(store.name())
                 .setN(store.n())
-                .setLastWriteWins(store.lastWriteWins())
+                .setMode(ApiMapper.mode(store.mode()))
                 .build();
     }
 

@@ -13,6 +13,8 @@ import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
+import io.dynamo.client.proto.OpenRequest;
+import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.Seen;
@@ -48,10 +50,18 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     }
 
     @Override
+    public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
+        read(request, ReadOptions.getDefaultInstance(), answer, call -> {
+            services.node(request.getCluster()).store(request.getStore(), ApiMapper.mode(request.getMode()));
+            return CompletableFuture.completedFuture(OpenResponse.getDefaultInstance());
+        });
+    }
+
+    @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
         read(request, request.getOptions(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store = node.store(request.getStore());
+            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
             return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
@@ -62,7 +72,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
         read(request, request.getOptions(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store = node.store(request.getStore());
+            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
             return store.keys(
                             request.getPage().toByteArray(),
@@ -85,7 +95,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.node(request.getCluster()).store(request.getStore()),
+                        services.node(request.getCluster())
+                                .store(request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
                         request.getValue().toByteArray(),
                         request.getSeen(),
@@ -102,7 +113,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.node(request.getCluster()).store(request.getStore()),
+                        services.node(request.getCluster())
+                                .store(request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
                         null,
                         request.getSeen(),

@@ -67,7 +67,7 @@ abstract class ChangeCommands {
                             names = "--store",
                             paramLabel = "STORE",
                             defaultValue = "",
-                            description = "Default: all stores that the configuration does not name.")
+                            description = "Default: all stores without numbers of their own.")
                     String store,
             @Parameters(paramLabel = "N", description = "The replicas of each key.") int n,
             @Parameters(paramLabel = "R", description = "The replicas that must answer a read.") int r,

@@ -10,12 +10,16 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.Stores;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +81,7 @@ final class DynamoCommand extends ChangeCommands {
         }
     }
 
-    @Command(description = "Shows N, R and W of the stores.")
+    @Command(description = "Shows all stores, with their N, R, W and mode.")
     void stores() {
         try (DynamoClient client = connect()) {
             printStores(client, client.admin().members());
@@ -90,7 +94,7 @@ final class DynamoCommand extends ChangeCommands {
             @Parameters(paramLabel = "PREFIX", defaultValue = "", description = "Only keys that begin with it.")
                     String prefix) {
         try (DynamoClient client = connect();
-                Stream<String> keys = store(client, store).keys()) {
+                Stream<String> keys = store(client, store).map(Store::keys).orElseGet(Stream::empty)) {
             // Ends early if the output goes to a program that wants no more.
             keys.filter(key -> key.startsWith(prefix))
                     .takeWhile(key -> !System.out.checkError())
@@ -103,7 +107,8 @@ final class DynamoCommand extends ChangeCommands {
             @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
             @Parameters(paramLabel = "KEY", description = "The key.") String key) {
         try (DynamoClient client = connect()) {
-            List<String> values = store(client, store).get(key).siblings();
+            List<String> values =
+                    store(client, store).map(found -> found.get(key).siblings()).orElse(List.of());
             if (values.isEmpty()) {
                 err().println("not found");
                 return ExitCode.SOFTWARE;
@@ -159,16 +164,28 @@ final class DynamoCommand extends ChangeCommands {
     }
 
     private void printStores(DynamoClient client, Membership membership) {
-        for (StoreQuorum quorum : membership.quorums()) {
-            String name = quorum.store().isEmpty() ? "(any other name)" : quorum.store();
-            String mode = client.isLastWriteWins(quorum.store()) ? "  last write wins" : "";
-            out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + mode);
-        }
+        printStore("(any other name)", membership.quorum(""), StoreMode.UNDECIDED);
+        client.admin()
+                .stores()
+                .forEach(store -> printStore(store.name(), membership.quorum(store.name()), store.mode()));
     }
 
-    private static Store<String> store(DynamoClient client, String name) {
-        return client.store(
-                name, Codec.utf8(), client.isLastWriteWins(name) ? Reconciler.lastWriteWins() : Reconciler.siblings());
+    private void printStore(String name, StoreQuorum quorum, StoreMode mode) {
+        String decided =
+                mode == StoreMode.UNDECIDED ? "" : ", mode = " + mode.name().toLowerCase(Locale.ROOT);
+        out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + decided);
+    }
+
+    /** Opens a store only if it has a mode, as opening would give it one. Without a mode it has no keys. */
+    private static Optional<Store<String>> store(DynamoClient client, String name) {
+        Stores.checkName(name);
+        return client.admin().stores().stream()
+                .filter(store -> store.name().equals(name) && store.mode() != StoreMode.UNDECIDED)
+                .findFirst()
+                .map(store -> client.store(
+                        name,
+                        Codec.utf8(),
+                        store.mode() == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
     }
 
     /** Takes only the client's settings: those of a node may be set too, for every JVM of a container. */

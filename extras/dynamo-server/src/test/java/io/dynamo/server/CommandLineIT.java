@@ -71,7 +71,7 @@ class CommandLineIT {
 
     @Test
     void storesKeysAndValues_areShown() {
-        try (CommandLineCluster one = CommandLineCluster.open(1, DEFAULTS.with("stores.latest.mode", "lww"))) {
+        try (CommandLineCluster one = CommandLineCluster.open(1, DEFAULTS)) {
             DynamoNode a = one.nodes().node("a");
             for (String key : List.of("todo/1", "todo/2", "done/1")) {
                 notes(a).put(key, "about " + key, Context.none());
@@ -84,9 +84,12 @@ class CommandLineIT {
             assertThat(succeeded(one.run("get notes todo/1")).lines()).containsExactly("about todo/1");
             assertThat(succeeded(one.run("get latest @home")).lines()).containsExactly("yes");
             assertFailed(one.run("get notes x"), 1, "not found");
+            assertFailed(one.run("get mistyped x"), 1, "not found");
             assertThat(succeeded(one.run("stores")).lines())
                     .containsExactly(
-                            "(any other name)  n = 3, r = 2, w = 2", "latest  n = 3, r = 2, w = 2  last write wins");
+                            "(any other name)  n = 3, r = 2, w = 2",
+                            "latest  n = 3, r = 2, w = 2, mode = lww",
+                            "notes  n = 3, r = 2, w = 2, mode = siblings");
         }
     }
 

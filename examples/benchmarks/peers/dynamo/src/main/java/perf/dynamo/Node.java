@@ -9,7 +9,6 @@ public final class Node {
     DynamoConfig c = DynamoConfig.of(Map.of("node.id", id, "cluster.name", "perf", "transport.type", "grpc", "transport.grpc.port", "" + (PORT + idx), "request.timeout", "5s", "write-id.retention", "10s", "cluster.ready-timeout", "3s"));
     // The first two found the cluster, as the third may start only with the load.
     for (int i = 0; i < 2; i++) c = c.with("cluster.seeds." + i, "127.0.0.1:" + (PORT + 1 + i));
-    c = c.with("stores.lww.mode", "lww");
     String engine = System.getProperty("engine", "memory");
     c = c.with("storage.engine", engine);
     c = engine.equals("rocksdb") ? c.with("storage.rocksdb.path", System.getProperty("workdir") + "/data/" + id) : c.with("storage.memory.max-bytes", "700MiB");

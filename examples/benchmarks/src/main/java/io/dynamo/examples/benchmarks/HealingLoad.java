@@ -77,8 +77,7 @@ public final class HealingLoad {
         DynamoConfig config = DynamoConfig.empty()
                 .with("storage.engine", "rocksdb")
                 .with("storage.rocksdb.path", directory.toString())
-                .with("transport.type", "grpc")
-                .with("stores.load.mode", "lww");
+                .with("transport.type", "grpc");
         try (LocalCluster cluster = DynamoNode.local(3, config)) {
             System.out.println("phase,seconds,requests,failed,p50_us,p99_us,p999_us,share,left");
             new HealingLoad(cluster, perSecond).run(missed, rounds);

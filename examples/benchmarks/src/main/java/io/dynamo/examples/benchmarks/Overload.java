@@ -201,7 +201,6 @@ public final class Overload {
             DynamoConfig config = DynamoConfig.empty()
                     .with("storage.engine", "rocksdb")
                     .with("storage.rocksdb.path", directory.toString())
-                    .with("stores.load.mode", "lww")
                     .with("transport.type", "grpc")
                     .with("transport.grpc.port", args[0]);
             try (LocalCluster cluster = DynamoNode.local(NODES, config)) {

@@ -1,6 +1,8 @@
 package io.dynamo.testkit.sim;
 
+import io.dynamo.api.StoreMode;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.ring.Origin;
 import io.dynamo.spi.Address;
 import java.time.Duration;
@@ -95,7 +97,7 @@ final class SimulatedSettings {
                         1 << 20,
                         purgeEvery,
                         Optional.of(profile.bounds().pruneThreshold()).filter(entries -> entries > 0)),
-                store(profile, NodeSettings.Mode.SIBLINGS),
+                store(profile, StoreMode.UNDECIDED),
                 stores(profile),
                 new TreeMap<>());
     }
@@ -116,7 +118,7 @@ final class SimulatedSettings {
 
     private static Map<String, NodeSettings.StoreSettings> stores(SimulationProfile profile) {
         Map<String, NodeSettings.StoreSettings> stores = new TreeMap<>();
-        stores.put(SimulatedCluster.LWW_STORE, store(profile, NodeSettings.Mode.LWW));
+        stores.put(SimulatedCluster.LWW_STORE, store(profile, StoreMode.LWW));
         return stores;
     }
 
@@ -126,12 +128,12 @@ final class SimulatedSettings {
                 : Optional.of(NodeSettings.StoreDurability.BUFFERED).filter(buffered -> promise.writeBuffer() > 0);
     }
 
-    private static NodeSettings.StoreSettings store(SimulationProfile profile, NodeSettings.Mode mode) {
+    private static NodeSettings.StoreSettings store(SimulationProfile profile, StoreMode mode) {
         SimulationProfile.Shape shape = profile.shape();
         SimulationProfile.Promise promise = profile.bounds().promise();
         return new NodeSettings.StoreSettings(
                 shape.n(),
-                mode,
+                new StoreDefinition(mode, StoreDefinition.UNDECIDED_N),
                 durability(promise),
                 Optional.of(promise.writeBuffer()).filter(most -> most > 0),
                 true,

@@ -47,6 +47,7 @@ public final class Operators {
     private final Deployment live;
     private final Deployment test;
     private final CheckedLoad load;
+    private final DeployedStores stores;
     private final Map<String, Backup> backups = new TreeMap<>();
     private final StringBuilder story = new StringBuilder();
     private List<String> seeds = List.of();
@@ -60,6 +61,7 @@ public final class Operators {
         live = new Deployment(hosts, CheckedLoad.PREFIX, isInMemory);
         test = new Deployment(hosts, TEST_PREFIX, false);
         load = new CheckedLoad(hosts, live, random);
+        stores = new DeployedStores(hosts, live, random);
     }
 
     /** Runs one seed. The report has the first violation, and what the operator did until then. */
@@ -82,9 +84,13 @@ public final class Operators {
                 () -> loseData(false),
                 () -> loseData(true),
                 this::reuseAnAddress,
+                this::deployAStore,
                 this::removeAMemberThatIsUp,
                 this::leave,
                 this::loseMachines));
+        if (!stores.isEmpty()) {
+            all.add(this::contradictAStore);
+        }
         if (!isInMemory) {
             all.addAll(List.of(this::restoreABackup, this::changeAllAddresses));
         }
@@ -107,6 +113,7 @@ public final class Operators {
 
             hosts.network(SimulationProfile.calm().network());
             load.settle();
+            stores.settle();
         }
     }
 
@@ -160,6 +167,33 @@ public final class Operators {
         assertNoKeyOf(TEST_PREFIX, live);
         assertNoKeyOf(CheckedLoad.PREFIX, test);
         start(id);
+    }
+
+    /** A rolling deployment, which may stop halfway. */
+    private void deployAStore() {
+        String[] settings = stores.draw();
+        for (String id : some(1 + random.nextInt(live.running().size()))) {
+            restart(id, settings);
+            maybeCut();
+            stores.use(id);
+            pause();
+        }
+    }
+
+    private void contradictAStore() {
+        String id = some(1).get(0);
+        String[] setting = stores.drawContradiction();
+        restart(id, setting);
+        stores.assertRefused(id, setting);
+    }
+
+    private void restart(String id, String[] settings) {
+        live.awaitReady();
+        note(id + " restarts with " + List.of(settings));
+        live.stop(id);
+        maybeCut();
+        live.start(id, live.ports.get(id), settings);
+        live.awaitReady();
     }
 
     private void backUp(String id) {
@@ -217,6 +251,9 @@ public final class Operators {
         if (live.running().size() == N) {
             assertRefused(two.get(1), leave, "only 2 of N = 3 copies");
             leave = leave.forced();
+        } else if (live.node(two.get(1)).admin().stores().stream()
+                .anyMatch(store -> store.n() >= live.running().size())) {
+            leave = leave.forced();
         }
         command(two.get(1), leave);
         live.stop(two.get(0));
@@ -242,7 +279,10 @@ public final class Operators {
         if (2 * gone.size() >= members) {
             assertRefused(through, remove, "no majority is up");
         }
-        load.excuse(lost);
+        load.excuse(plan.moves().stream()
+                .filter(move -> move.stores().contains("") && gone.containsAll(move.from()))
+                .map(Move::partition)
+                .toList());
         command(through, plan.consequences().isEmpty() ? remove : remove.forced());
         if (!isInMemory && random.nextBoolean()) {
             comeBack(gone);

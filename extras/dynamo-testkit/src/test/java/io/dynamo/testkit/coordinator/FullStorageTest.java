@@ -61,8 +61,7 @@ class FullStorageTest {
 
     @Test
     void fullMemory_lastWriteWins_acceptsSmallerBlindPuts() {
-        DynamoConfig config =
-                DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB").with("stores.t.mode", "lww");
+        DynamoConfig config = DynamoConfig.empty().with("storage.memory.max-bytes", "256KiB");
         try (LocalCluster cluster = DynamoNode.local(1, config)) {
             Store<String> store = cluster.node("a").store("t", Codec.utf8(), Reconciler.lastWriteWins());
             fill(store, 100);

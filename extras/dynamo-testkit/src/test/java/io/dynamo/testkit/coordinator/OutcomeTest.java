@@ -187,10 +187,12 @@ class OutcomeTest {
     @Test
     void get_tooFewAnswers_reportsEachReplica() {
         try (TestCluster cluster = TestCluster.of(3)) {
+            Store<String> store = cluster.text("a");
+            cluster.time.run(Duration.ofMillis(10));
             cluster.engine("b").failsReads = true;
             cluster.network.lose(message -> message.touches("c"));
 
-            assertThatThrownBy(() -> cluster.text("a").get("k")).isInstanceOfSatisfying(QuorumException.class, e -> {
+            assertThatThrownBy(() -> store.get("k")).isInstanceOfSatisfying(QuorumException.class, e -> {
                 assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
                 assertThat(e.replicas())
                         .extracting(answer -> answer.node() + " " + answer.status())

@@ -80,17 +80,17 @@ class IdentityTest {
 
     /** A larger N also means other owners: two new ones would outvote the one that has the data. */
     @Test
-    void changedN_isRefusedOnlyForAStoreWithData() {
+    void changedDefaultN_refusesTheStart_andThatOfAStoreOnlyItsOpening() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1")) {
             cluster.text("a").put("k", "one", Context.none());
             cluster.text("a").put(cluster.keyOn("a", 1), "one", Context.none());
             cluster.kill("a");
 
-            assertThatThrownBy(() -> cluster.start("a", "stores.notes.n", "3"))
-                    .hasMessageContaining("stores.notes.n = 3 is configured, the data directory has 1");
             assertThatThrownBy(() -> cluster.start("a", "quorum.n", "2"))
                     .hasMessageContaining("quorum.n = 2 is configured, the data directory has 3");
-            cluster.start("a", "stores.carts.n", "2");
+            cluster.start("a", "stores.notes.n", "3");
+            assertThatThrownBy(() -> cluster.text("a"))
+                    .hasMessageContaining("stores.notes.n = 3 is configured, but the cluster has defined 1");
         }
     }
 
@@ -287,13 +287,12 @@ class IdentityTest {
     void differentConfiguration_isRefusedByName() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.kill("c");
-            cluster.start("c", "limits.value", "2MiB", "stores.notes.mode", "lww");
+            cluster.start("c", "limits.value", "2MiB");
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.node("c").health().ready()).isFalse();
             for (String node : new String[] {"a", "c"}) {
-                assertThat(cluster.node(node).health().problem())
-                        .contains("limits.value = ", "1048576", "2097152", "stores.notes.mode = ", "LWW", "(not set)");
+                assertThat(cluster.node(node).health().problem()).contains("limits.value = ", "1048576", "2097152");
             }
             assertThat(cluster.node("a").health().serving()).as("a and b go on").isTrue();
             cluster.text("a").put("k", "one", Context.none());
@@ -302,10 +301,6 @@ class IdentityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "stores.notes.n, 1",
-        "stores.notes.mode, lww",
-        "stores.notes.durability, buffered",
-        "stores.notes.blind-put, refuse",
         "quorum.n, 1",
         "cluster.partitions, 64",
         "limits.key, 2KiB",

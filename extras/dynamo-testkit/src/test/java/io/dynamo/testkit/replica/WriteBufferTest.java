@@ -115,16 +115,4 @@ class WriteBufferTest {
             assertThat(cluster.values("b", "k")).containsExactly("v");
         }
     }
-
-    @Test
-    void differentBuffers_areRefusedAtTheHandshake() {
-        try (TestCluster cluster = cluster(10)) {
-            cluster.kill("b");
-            cluster.start("b", "stores.notes.unsynced-writes-max", "20");
-            cluster.time.run(Duration.ofSeconds(5));
-
-            assertThat(cluster.node("a").health().problem())
-                    .containsPattern("stores.notes.unsynced-writes-max = (10 here, 20 there|20 here, 10 there)");
-        }
-    }
 }

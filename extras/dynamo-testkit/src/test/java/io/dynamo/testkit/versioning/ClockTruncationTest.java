@@ -287,16 +287,4 @@ class ClockTruncationTest {
         replica.merge(key, incoming, seen, on, ReplicaRole.OWNER, failure -> {});
         assertThat(replica.peek(key)).isEqualTo(VersionSet.EMPTY);
     }
-
-    @Test
-    void differentTruncation_isRefusedAtTheHandshake() {
-        try (TestCluster cluster = TestCluster.of(2, SETTING, "10")) {
-            cluster.kill("b");
-            cluster.start("b", SETTING, "50");
-            cluster.time.run(Duration.ofSeconds(5));
-
-            assertThat(cluster.node("a").health().problem())
-                    .containsPattern(SETTING + " = (10 here, 50 there|50 here, 10 there)");
-        }
-    }
 }

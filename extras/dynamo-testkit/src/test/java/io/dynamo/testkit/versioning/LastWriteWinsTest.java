@@ -8,12 +8,15 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.StoreView;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** In lww stores the highest timestamp wins on all replicas, and wrong clocks lose no new write (traps T22). */
@@ -297,9 +300,12 @@ class LastWriteWinsTest {
     @Test
     void lastWriteWins_onAStoreThatKeepsSiblings_refused() {
         try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.text("a");
+            cluster.restart("a");
+
             assertThatThrownBy(() -> store(cluster, "a"))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("set stores.notes.mode = lww");
+                    .hasMessageContaining("store notes is defined with mode = siblings");
         }
     }
 
@@ -316,11 +322,27 @@ class LastWriteWinsTest {
     }
 
     @Test
+    void lww_announcementIsLost_theNextHeartbeatsRepeatIt() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            AtomicBoolean isLost = new AtomicBoolean(true);
+            cluster.network.lose(message -> isLost.get());
+            store(cluster, "a");
+            cluster.time.run(Duration.ofMillis(10));
+            isLost.set(false);
+            assertThat(cluster.node("b").admin().stores()).isEmpty();
+
+            cluster.time.run(Duration.ofSeconds(2));
+
+            assertThat(cluster.node("b").admin().stores()).containsExactly(new StoreView("notes", StoreMode.LWW, 3));
+        }
+    }
+
+    @Test
     void lww_otherReconciler_refused() {
         try (TestCluster cluster = TestCluster.of(1, LWW)) {
             assertThatThrownBy(() -> cluster.node("a").store("notes", TestCluster.TEXT, (a, b) -> a))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("stores.notes.mode is lww")
+                    .hasMessageContaining("store notes is defined with mode = lww")
                     .hasMessageContaining("lastWriteWins");
         }
         assertThatThrownBy(

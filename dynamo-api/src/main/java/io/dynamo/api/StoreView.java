@@ -1,0 +1,10 @@
+package io.dynamo.api;
+
+/**
+ * What all nodes know about a store.
+ *
+ * @param name the name of the store
+ * @param mode the treatment of concurrent writes
+ * @param n the number of replicas that each key has now
+ */
+public record StoreView(String name, StoreMode mode, int n) {}

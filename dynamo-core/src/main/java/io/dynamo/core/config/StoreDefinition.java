@@ -1,0 +1,47 @@
+package io.dynamo.core.config;
+
+import io.dynamo.api.StoreMode;
+
+/**
+ * The part of a store's settings that all nodes share (ADR 0044). Either half may still be open.
+ *
+ * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
+ */
+public record StoreDefinition(StoreMode mode, int n) {
+
+    public static final int UNDECIDED_N = 0;
+
+    /** The store follows the default N. Greater than any real N, so that it wins a merge. */
+    public static final int DEFAULT_N = 255;
+
+    public static final StoreDefinition NONE = new StoreDefinition(StoreMode.UNDECIDED, UNDECIDED_N);
+
+    /** Refuses an impossible N. */
+    public StoreDefinition {
+        if (n != DEFAULT_N && (n < 0 || n > StoreSchema.REPLICAS_MAX)) {
+            throw new IllegalArgumentException("n = " + n + "; allowed: 1 to " + StoreSchema.REPLICAS_MAX);
+        }
+    }
+
+    public boolean hasOwnN() {
+        return n != UNDECIDED_N && n != DEFAULT_N;
+    }
+
+    /** Fills what is still open from another definition. */
+    public StoreDefinition orElse(StoreDefinition other) {
+        return new StoreDefinition(mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n);
+    }
+
+    /** Leaves open what would win a merge against an established definition. */
+    public StoreDefinition yielding() {
+        return new StoreDefinition(mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N);
+    }
+
+    /**
+     * Merges two definitions that were made without knowing of each other; the order does not matter. Siblings win, as
+     * they hide no write. The default N wins, as the data is there already; otherwise the larger N does.
+     */
+    public StoreDefinition merge(StoreDefinition other) {
+        return new StoreDefinition(mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n));
+    }
+}

@@ -1,0 +1,204 @@
+package io.dynamo.core.datadir;
+
+import io.dynamo.api.StoreMode;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.StoreDefinition;
+import io.dynamo.core.ring.Placement;
+import io.dynamo.core.ring.Ring;
+import io.dynamo.spi.NodeRuntime;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the mode and N of all stores of the cluster (ADR 0044). This node decides only what it knows to be open, and merges
+ * what other nodes have decided.
+ *
+ * <p>Thread: any.
+ */
+public final class StoreDefinitions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDefinitions.class);
+
+    /** All definitions have to fit into one handshake. */
+    private static final int STORES_MAX = 5_000;
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeSettings settings;
+    private final NodeRuntime runtime;
+    private final MetaStore meta;
+    private final ConcurrentMap<String, StoreDefinition> known = new ConcurrentSkipListMap<>();
+    private final AtomicLong digest = new AtomicLong();
+    // Until it has heard a member, this node may lack the definition of a store that is in use.
+    private volatile boolean isInformed;
+    private volatile BiConsumer<String, StoreDefinition> onDefined = (name, definition) -> {};
+
+    /**
+     * Reads the stored definitions, and adds those of the configuration.
+     *
+     * @throws io.dynamo.spi.StorageException if the storage cannot be read
+     */
+    public StoreDefinitions(NodeSettings settings, NodeRuntime runtime, MetaStore meta) {
+        this.settings = settings;
+        this.runtime = runtime;
+        this.meta = meta;
+        for (String key : meta.getAll(MetaKey.STORE).keySet()) {
+            String[] parts = key.split("/", -1);
+            update(parts[0], new StoreDefinition(StoreMode.valueOf(parts[1]), Integer.parseInt(parts[2]))::merge);
+        }
+        settings.stores().forEach((name, store) -> define(name, store.definition()));
+    }
+
+    /** Sets the listener for this node's own decisions. It runs before the store is used. */
+    public void onDefined(BiConsumer<String, StoreDefinition> listener) {
+        onDefined = listener;
+    }
+
+    public StoreDefinition of(String name) {
+        return known.getOrDefault(name, StoreDefinition.NONE);
+    }
+
+    /** Returns a copy of all definitions. */
+    public SortedMap<String, StoreDefinition> all() {
+        return new TreeMap<>(known);
+    }
+
+    /** Returns a number that is equal on nodes with equal definitions. */
+    public long digest() {
+        return digest.get();
+    }
+
+    /**
+     * Decides whatever is still open about a store: by the configuration, else by its user, else by the defaults.
+     *
+     * @param expected the mode that the user needs; {@code UNDECIDED} for any
+     * @throws IllegalArgumentException if the store has another mode, or there are too many stores
+     */
+    public void use(String name, StoreMode expected) {
+        StoreDefinition now = of(name);
+        if (now.mode() == StoreMode.UNDECIDED || now.n() == StoreDefinition.UNDECIDED_N) {
+            if (!known.containsKey(name) && known.size() >= STORES_MAX) {
+                throw new IllegalArgumentException(
+                        "store " + name + " is one too many; allowed: " + STORES_MAX + " stores");
+            }
+            StoreMode mode = expected == StoreMode.LWW ? expected : StoreMode.SIBLINGS;
+            define(
+                    name,
+                    settings.store(name).definition().orElse(new StoreDefinition(mode, StoreDefinition.DEFAULT_N)));
+            now = of(name);
+        }
+        if (expected != StoreMode.UNDECIDED && now.mode() != StoreMode.UNDECIDED && expected != now.mode()) {
+            throw new IllegalArgumentException("store " + name + " is defined with mode = " + text(now.mode())
+                    + (expected == StoreMode.LWW ? ", so its reconciler cannot be" : ", so its reconciler must be")
+                    + " Reconciler.lastWriteWins()");
+        }
+    }
+
+    /** Defines the stores of the configuration, and warns of contradictions. Call it when all members were heard. */
+    public void defineConfigured(Placement placement) {
+        isInformed = true;
+        settings.stores().forEach((name, store) -> {
+            define(name, store.definition());
+            contradiction(name, placement)
+                    .ifPresent(why -> LOG.warn("node {}: ignores a setting: {}", settings.nodeId(), why));
+        });
+    }
+
+    /** Describes how the configuration of a store contradicts its definition. A command overrides any configured N. */
+    public Optional<String> contradiction(String name, Placement placement) {
+        StoreDefinition stated = settings.store(name).definition();
+        StoreDefinition defined = of(name).orElse(stated);
+        if (stated.mode() != StoreMode.UNDECIDED && stated.mode() != defined.mode()) {
+            return Optional.of(contradiction(name, "mode = " + text(stated.mode()), text(defined.mode()))
+                    + ", or use a new store");
+        }
+        Integer own = placement.replicas().getOrDefault(name, defined.hasOwnN() ? defined.n() : null);
+        int n = own == null ? settings.storeDefaults().n() : own;
+        boolean isChanged = placement.quorums().stream()
+                .anyMatch(quorum -> quorum.store().equals(name)
+                        || own == null && quorum.store().isEmpty());
+        return stated.hasOwnN() && stated.n() != n && !isChanged
+                ? Optional.of(contradiction(name, "n = " + stated.n(), n) + ", or change N with the command quorum")
+                : Optional.empty();
+    }
+
+    private static String contradiction(String name, String setting, Object defined) {
+        return "stores." + name + "." + setting + " is configured, but the cluster has defined " + defined
+                + ": correct the setting";
+    }
+
+    private static String text(StoreMode mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the N of the stores that are defined with their own, but do not have it in a placement yet. */
+    public Map<String, Integer> replicasMissingIn(Placement placement) {
+        Map<String, Integer> missing = new TreeMap<>();
+        known.forEach((name, definition) -> {
+            if (definition.hasOwnN() && !placement.replicas().containsKey(name)) {
+                missing.put(name, definition.n());
+            }
+        });
+        return missing;
+    }
+
+    /** Merges the definitions of another member; none if this node is the only one. */
+    public void learn(Map<String, StoreDefinition> theirs) {
+        theirs.forEach((name, definition) -> {
+            if (update(name, definition::merge)) {
+                persist(name);
+            }
+        });
+        isInformed = true;
+    }
+
+    private void define(String name, StoreDefinition wanted) {
+        if (update(name, before -> before.orElse(isInformed ? wanted : wanted.yielding()))) {
+            persist(name);
+            onDefined.accept(name, of(name));
+        }
+    }
+
+    /** Returns whether the definition has changed. */
+    private boolean update(String name, UnaryOperator<StoreDefinition> how) {
+        while (true) {
+            StoreDefinition before = of(name);
+            StoreDefinition after = how.apply(before);
+            if (after.equals(before)) {
+                return false;
+            }
+            boolean isNew = before.equals(StoreDefinition.NONE);
+            if (isNew ? known.putIfAbsent(name, after) == null : known.replace(name, before, after)) {
+                digest.addAndGet(hash(name, after) - (isNew ? 0 : hash(name, before)));
+                return true;
+            }
+        }
+    }
+
+    /** The first synced write to the store makes this durable too. */
+    private void persist(String name) {
+        meta.buffer(
+                MetaKey.STORE.of(key(name, of(name))).put(new byte[0]),
+                failure -> runtime.schedule(RETRY_NANOS, () -> persist(name)));
+    }
+
+    private static String key(String name, StoreDefinition definition) {
+        return name + '/' + definition.mode() + '/' + definition.n();
+    }
+
+    private static long hash(String name, StoreDefinition definition) {
+        return Ring.position(key(name, definition).getBytes(StandardCharsets.UTF_8));
+    }
+}
