@@ -24,7 +24,6 @@ import io.dynamo.dashboard.model.GossipNews;
 import io.dynamo.dashboard.model.HintTable;
 import io.dynamo.dashboard.model.Journal;
 import io.dynamo.dashboard.model.KeyHistories;
-import io.dynamo.dashboard.model.RoundTrips;
 import io.dynamo.dashboard.model.Traces;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -93,13 +92,13 @@ public final class Dashboard implements AutoCloseable {
     private final MerkleApi merkle;
     private final GossipApi gossip;
     private final WorkloadApi workload;
-    private final EventReceiver.Parts parts;
+    
 
     public Dashboard(ClusterBackend backend, ShownStore<?> store, Can can) {
         EventLog log = new EventLog(journal);
         KeyHistories histories = new KeyHistories(journal, store::text);
-        this.parts = new EventReceiver.Parts(
-                new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal), new RoundTrips());
+        EventReceiver.Parts parts = new EventReceiver.Parts(
+                new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
         this.backend = backend;
         this.can = can;
         this.watch = new ClusterWatch(backend, journal, parts, store.name(), can);
@@ -177,10 +176,6 @@ public final class Dashboard implements AutoCloseable {
         read(routes, api + "/gossip", insight::gossip);
         read(routes, api + "/events", insight::events);
         read(routes, api + "/traces/{id}", insight::trace);
-        read(
-                routes,
-                api + "/latency",
-                ctx -> parts.roundTrips().forecast(watch.config().n()));
         read(routes, api + "/workload", workload::progress);
         byte[] description = PAGE.read("openapi.json");
         routes.get(

@@ -64,7 +64,7 @@ final class InsightApi {
 
     /** {@code DELETE /api/versions/{key}}. */
     Object forget(Context ctx) {
-        return Map.of("forgotten", histories.forgetReplaced(Input.key(ctx)));
+        return histories.forgetReplaced(Input.key(ctx));
     }
 
     /** {@code GET /api/gossip}. */

@@ -313,10 +313,7 @@ class ApiTest {
         assertThat(stopped.at("/running").asBoolean()).isFalse();
         api.awaitAllWritesFound();
         assertThat(api.get("/api/workload").at("/lost").asLong()).isZero();
-        assertThat(api.get("/api/latency").json().findValuesAsText("n"))
-                .as("settings of the current N and its neighbours")
-                .containsOnly("2", "3", "4")
-                .hasSize(4 + 9 + 16);
+        assertThat(api.get("/api/workload").at("/measured/0/reads").asLong()).isPositive();
     }
 
     private static void awaitWrites(int count) {

@@ -1,5 +1,8 @@
 package io.dynamo.examples.dashboard;
 
+import io.dynamo.testkit.Tier;
+import java.time.ZoneOffset;
+import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
@@ -16,16 +19,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. The seed
- * ({@code -Dseed=N}) fixes the user's choices; the cluster runs in real time, so runs still differ.
+ * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. In the deep tier
+ * the user waits for the page, so that a seed ({@code -Dseed=N}) takes much the same way each time. At night the user is hasty, and
+ * the seed is the number of the day.
  */
 @Tag("deep")
+@Tag("nightly")
 class RandomUserIT extends PageFixture {
     private static final int ACTIONS = Integer.getInteger("actions", 500);
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = Long.getLong("seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration PATIENCE = Duration.ofMillis(150);
+    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(5_000, 150));
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
@@ -34,14 +39,14 @@ class RandomUserIT extends PageFixture {
     @Timeout(900)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
         try (BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            for (String script : List.of("random-user.js", "claims.js")) {
+            for (String script : List.of("random-user.js", "explanations.js", "claims.js")) {
                 context.addInitScript(Path.of(getClass().getResource(script).toURI()));
             }
             Page page = open(context);
             RandomUser user = new RandomUser(page, SEED);
             List<String> problems = new ArrayList<>();
             for (int i = 1; i <= ACTIONS; i++) {
-                String action = "seed " + SEED + ", action " + i + " (" + user.act() + ")";
+                String action = "seed " + SEED + ", action " + i + " (" + user.act(i) + ")";
                 isIdle(page, PATIENCE);
                 List<Object> wrong = new ArrayList<>((List<?>) page.evaluate("user.untrue(" + REDRAW.toMillis() + ")"));
                 wrong.addAll((List<?>) page.evaluate("user.overdue(" + FROZEN.toMillis() + ")"));

@@ -73,7 +73,7 @@ class StoriesPageIT extends PageFixture {
     @CsvSource(
             delimiter = '|',
             value = {
-                "versions | v\\d+ replaces v\\d+ and v\\d+ | versions",
+                "versions | v5 replaces v3 and v4 | versions",
                 "split | One cart, with the lamp and the pen | versions",
                 "repair | All copies are the same again | trees",
                 "detection | They have found each other again | gossip",
@@ -191,6 +191,9 @@ class StoriesPageIT extends PageFixture {
             page.click("#reset");
             assertAt(page, 0, "All 5 nodes are up");
             assertThat(page.locator("#panel .about .value")).hasText(new String[] {"deleted"});
+            assertThat(page.locator("#panel .version.live")).hasText("v0");
+            next(page);
+            assertThat(page.locator("#panel .version.live")).hasText("v1");
         }
         assertThat(faults).isEmpty();
     }
@@ -250,9 +253,9 @@ class StoriesPageIT extends PageFixture {
             delimiter = '|',
             value = {
                 "failure | E has missed nothing",
-                "versions | v\\d+ replaces v\\d+ and v\\d+",
+                "versions | v5 replaces v3 and v4",
                 "split | One cart, with the lamp and the pen",
-                "stale | The read found v\\d+: . took part in both",
+                "stale | The read found v4: . took part in both",
                 "repair | All copies are the same again",
                 "detection | They have found each other again",
                 "rumour | E heard it from [BCD]",

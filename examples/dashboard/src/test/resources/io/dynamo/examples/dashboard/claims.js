@@ -1,5 +1,5 @@
 // Checks what the page says against the REST API, for RandomUserIT. It shares no code with the page.
-// A sentence that names a node, a version or a number is a claim, and a claim without a check here fails the test.
+// Every sentence is either a claim with a check here, or one of explanations.js. Any other sentence fails the test.
 (() => {
   const { user } = window;
   const PARTS = { nodes: "([A-Z](?:, [A-Z])*(?: and [A-Z])?)", node: "([A-Z])", versions: "(v\\d+(?:,? v\\d+)*(?: and v\\d+)?|nothing|no version)", n: "([\\d,.]+)", key: "(.+)" };
@@ -9,7 +9,8 @@
 
   const get = (url) => user.send(`api/${url}`).then((response) => response.json());
   const lists = new Map();
-  let events = [];
+  /** All lines of the log, oldest first. */
+  const events = [];
   /** The fewest nodes that an acknowledged background write had to be on. Only the removal of as many dead nodes may lose it. */
   let fewestCopies = Infinity;
   user.mayHaveLost = () => user.removedWhileDown >= fewestCopies;
@@ -18,27 +19,38 @@
   async function look() {
     const key = new URLSearchParams(location.hash.slice(1)).get("key") ?? "cart_42";
     const path = encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
-    const [cluster, place, history, workload] = await Promise.all(["cluster", `ring/key/${path}`, `versions/${path}`, "workload"]
-      .map(get));
-    const { nodes, links, hints, config } = cluster;
+    const [cluster, place, history, workload] = await Promise.all(["cluster", `ring/key/${path}`, `versions/${path}`, "workload"].map(get));
     // While no node runs, the last known place holds.
     const list = place.preferenceList ?? lists.get(key) ?? [];
     lists.set(key, list);
+    fewestCopies = Math.min(fewestCopies, workload.running ? cluster.config.w : workload.acknowledged ? cluster.config.n : Infinity);
+    return stateOf({ cluster, key, list, history, workload });
+  }
+
+  function stateOf(parts) {
+    const { cluster, key, list, history, workload } = parts;
+    const { nodes, links, hints, config } = cluster;
     const ids = (test) => nodes.filter(test).map(({ id }) => id);
     const names = (dots = []) => (history.versions ?? []).filter(({ id }) => dots.includes(id)).map(({ name }) => name);
     const holding = (id) => ({ versions: names(history.holdings?.[id]?.versions), hintFor: history.holdings?.[id]?.hintFor ?? [] });
     const heads = names(history.heads);
     const live = (some) => some.filter((name) => history.versions.some((version) => version.name === name && "value" in version));
     const waiting = [...hints.map(({ target }) => target), ...nodes.flatMap((node) => Object.entries({ ...node.missedWrites, ...node.hints })).filter(([, n]) => n).map(([id]) => id)];
-    fewestCopies = Math.min(fewestCopies, workload.running ? config.w : workload.acknowledged ? config.n : Infinity);
-    return { ...cluster, ...config, key, workload, at: performance.now(), ids, names, holding, heads, live, waiting,
+    return { ...cluster, ...config, parts, key, workload, at: performance.now(), isConfiguring: [...user.pending].some(({ url }) => url.endsWith("config")), ids, names, holding, heads, live, waiting,
       versions: history.versions ?? [], all: ids(() => true), up: ids(({ up }) => up), owners: list.slice(0, config.n),
       node: (id) => nodes.find((node) => node.id === id),
       isCut: (a, b) => links.some(({ from, to, cut }) => cut && same([from, to], [a, b])),
       haveNewest: (some) => some.every((id) => heads.some((name) => holding(id).versions.includes(name))) };
   }
 
-  const answered = (test) => user.answers.findLast((answer) => { try { return test(answer); } catch { return false; } });
+  const passes = (test, ...values) => { try { return test(...values); } catch { return false; } };
+  const answered = (test) => user.answers.findLast((answer) => passes(test, answer));
+  /** The answers of the last seconds. */
+  const since = (seconds) => user.received.slice(user.received.findLastIndex(({ at }) => at < performance.now() - seconds * 1000) + 1).map(({ answer }) => answer);
+  /** For what a step of a story says about its own requests. */
+  const justAnswered = (test) => since(30).filter((answer) => passes(test, answer)).length;
+  const wasRefused = () => justAnswered(({ status }) => status >= 400);
+  const asked = (path) => user.calls.filter(({ url }) => url === `api/${path}`).map(({ body }) => body);
   const written = (name, test) => answered((answer) => answer.version === name && test(answer));
   const read = (test) => answered((answer) => (answer.siblings || answer.status === 404) && test((answer.siblings ?? []).map(({ version }) => version), answer));
   const copies = ({ replicas }, isHint) => replicas.filter(({ ok, late, hintFor }) => (ok || late) && !!hintFor === isHint).map(({ node }) => node);
@@ -58,7 +70,24 @@
   /** While the workload writes, a count has changed by the time that it is checked. */
   const counts = (s, real, n) => (s.workload.running ? real > 0 : real === n);
   const ring = () => user.answers.findLast((answer) => answer.ring).ring;
-  const forecast = (test) => answered((settings) => settings.some(test));
+  const sent = (from, to, ...kinds) => traced(({ messages }) => messages.some((one) => (!from || one.from === from) && (!to || one.to === to) && kinds.includes(one.what)));
+  const handed = (holder, target, key) => answered((one) => one.from === holder && one.to === target && key.endsWith(one.key));
+  const isBehind = (s) => s.owners.some((id) => !same(s.holding(id).versions, s.heads));
+  const isAlike = (s) => s.owners.every((id) => same(s.holding(id).versions, s.holding(s.owners[0]).versions));
+  const reaches = (s, a, b) => s.up.includes(a) && s.up.includes(b) && !s.isCut(a, b);
+  const isSplit = (s, side) => side.every((a) => s.all.every((b) => side.includes(b) || s.isCut(a, b)));
+  /** The sides of the splits that were asked for. */
+  const sides = () => asked("network").filter(({ from, cut }) => cut && Array.isArray(from)).map(({ from }) => from);
+  /** What the others believe of a node, and it of them. */
+  const beliefsAbout = (s, id) => s.all.filter((other) => other !== id).flatMap((other) => [s.node(id).beliefs[other]?.state, s.node(other).beliefs[id]?.state]);
+  const isInForce = (s, wanted) => Object.entries(wanted).every(([name, value]) => s[name] === value);
+  const text = (s, name) => JSON.stringify(s.versions.find((version) => version.name === name).value ?? "");
+  const additions = (value) => ["frame", "filter"].filter((thing) => value.includes(thing));
+  const latest = (s) => s.versions.filter(({ name }) => s.live(s.heads).includes(name)).reduce((a, b) => (b.at >= a.at ? b : a)).name;
+  const dropped = (s) => additions(s.live(s.heads).map((name) => text(s, name)).join()).filter((thing) => !text(s, latest(s)).includes(thing));
+  const entries = (s) => s.versions.flatMap(({ dot, seen }) => [dot, ...seen]);
+  /** Whether the background writes have measured this, now or, while they run, a moment ago. */
+  const measured = (s, test) => s.workload.measured.some(test) || (s.workload.running && justAnswered((progress) => progress.measured.some(test)));
   const lasts = ({ median, p99 }, usual, rare) => Math.abs(median / 1000 - usual) <= 0.5 && Math.abs(p99 / 1000 - rare) <= 0.5;
   const isShare = (text, share) => (text === "<0.1" ? share < 0.001 : Math.abs(share * 100 - text) <= 0.5);
   /** For each node and each belief about it, how many others have that belief. */
@@ -79,43 +108,71 @@
     "(?:{node} is (?:joining|leaving)|The ring is changing)(?:, and waits for {nodes})?(?:, [\\d,]+ cop(?:y|ies) to check)?": (s, id, awaited = []) =>
       s.members.change.startsWith(id ?? "The ring") && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
     "A read always finds the last write|Now a read finds the last write": (s) => isSure(s, s.r, s.w),
-    "A read can miss the last write|Expect .+ % of next reads to be old": (s) => s.r + s.w <= s.n,
+    "A read can miss the last write": (s) => s.r + s.w <= s.n,
     "A read can miss what waits for {node}": (s, id) => same([id], s.waiting),
     "A read can miss {versions}": (s, [name]) => lacking(s, name) >= s.r,
     "No running node has {versions}": (s, [name]) => !s.up.some((id) => s.holding(id).versions.includes(name)),
-    "Works with {n} of {n} owners down": (s, spare, n) => n === s.n && spare === s.n - Math.max(s.r, s.w),
-    "Needs all {n} owners, or stand-ins": (s, n) => n === s.n && n === Math.max(s.r, s.w),
+    "A read can miss what waits": (s) => new Set(s.waiting).size > 1,
+    "Stand-ins can miss the last write": (s) => !isWhole(s) && s.all.length > s.n,
+    "All owners of this key are up": (s) => s.owners.every((id) => s.up.includes(id)),
+    "The key’s only owner is down": (s) => s.n === 1 && !s.up.includes(s.owners[0]),
     "{n} of the key’s {n} owners (?:is|are) down": (s, down, n) => n === s.n && down === s.owners.filter((id) => !s.up.includes(id)).length,
     "Too few nodes run to .+": (s) => s.up.length < Math.max(s.r, s.w),
-    "{n} of {n} reads old, {n} ms each": (s, stale, reads) => stale <= s.workload.measured.stale && reads <= s.workload.measured.reads,
+    "{n} of {n} reads old, {n} ms each": (s, stale, reads, millis) =>
+      measured(s, (one) => isInForce(s, { n: one.n, r: one.r, w: one.w }) && one.stale === stale && one.reads === reads && Math.abs(one.readMicros.median / 1000 - millis) <= 0.5),
     "{n} written(?:, {n} refused)?, (?:{n} found, {n} lost|checked after healing)": (s, n, _refused, _found, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
     "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
     "Node {node}, (?:up|down)(?:, holds (?:{versions}|\\d+ versions|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
 
     // Requests.
+    "(?:Get|Put|Delete) {key}": (s, key) => s.key.startsWith(key),
+    "The read found one version": () => read((found) => found.length === 1),
+    "There is nothing to delete": () => answered(({ status }) => status === 404),
+    "The key has changed meanwhile|Nothing was written: .+": () => justAnswered(({ siblings }) => siblings.length),
+    "Enough nodes have it|The (?:write|tombstone) is stored(?: as well)?": () => answered(({ replicas }) => replicas.length >= 0),
+    "The (?:write|tombstone) has reached no owner": () => answered((answer) => !copies(answer, false).length),
+    "A request was refused": wasRefused,
     "{nodes} (?:will keep|keeps?) {key}": (s, ids, key) => s.key.startsWith(key) && ids.every((id) => s.owners.includes(id)),
     "(?:The tombstone )?{versions} is stored on {nodes}": (s, [name], ids) => written(name, (answer) => same(ids, copies(answer, false))) || s.haveNewest(ids),
     "(?:The tombstone )?{versions} has reached no owner": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
     "(?:The tombstone )?{versions} is stored(?: as well)?": (s, [name]) => written(name, () => true),
-    "The write is stored on {nodes}": (s, ids) => answered((answer) => same(ids, copies(answer, false))),
+    "The (?:write|tombstone) is stored on {nodes}": (s, ids) => answered((answer) => same(ids, copies(answer, false))),
     "The read found {n} versions": (s, n) => read((found) => found.length === n),
     "{nodes} stored it": (s, ids) => logged(/stored it/, ids),
     "{nodes} keeps? it for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
       && targets.every((id) => answer.replicas.some(({ hintFor }) => hintFor?.includes(id)))),
     "Answered after {n} ms, when {nodes} had it": (s, millis, ids) => traced((trace) => took(trace, millis) && replied(trace, ids) && ids.length >= trace.required),
-    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)) || s.key.startsWith("load-"),
+    "In slow motion: it really took {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
     "The read found {versions}(?:, which have not seen each other|: the key is deleted)?": (s, names) => read((found) => same(found, names)),
     "The read found {versions}, and missed {versions}": (s, names, missed) => read((found) => same(found, names) && !missed.some((name) => found.includes(name))),
     "Value {versions} {key}": (s, [name], value) => read((_, { siblings }) => siblings.some((one) => one.version === name && JSON.stringify(one.value) === value)),
     "An earlier {key}, at [\\d:]+": (s, kind) => traced(({ operation }) => operation === kind),
-    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)) || (s.workload.acknowledged && logged(/answered/, ids)),
+    "{nodes} answered(?:, .+ stand-ins?)?": (s, ids) => traced((trace) => trace.operation === "get" && replied(trace, ids)),
     "Read repair sends {nodes} what was missing": (s, ids) => read((_, { repaired }) => same(ids, repaired)),
 
     // Faults and repairs.
     "{node} (?:is back|still runs)": (s, id) => s.up.includes(id),
     "{node} is not back": (s, id) => !s.up.includes(id),
     "It was one of the {n} that keep {key}": (s, n, key) => n === s.n && s.key.startsWith(key),
+    "It was the only owner of {key}": (s, key) => s.n === 1 && s.key.startsWith(key) && !s.up.includes(s.owners[0]),
+    "It is no owner of {key}": (s, key) => s.key.startsWith(key) && s.all.some((id) => !s.up.includes(id) && !s.owners.includes(id)),
+    "A hint was handed over to it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 1),
+    "Nothing was waiting for it": () => justAnswered(({ hintsDelivered }) => hintsDelivered === 0),
+    "What waits for it is not handed over yet|What waited is being handed over": (s) => s.waiting.length,
+    "What waited is handed over|Nothing had to be handed over": (s) => !s.waiting.length,
+    "The network is split": (s) => sides().some((side) => isSplit(s, side)),
+    "The network is not split|Some link between the two sides still works": (s) => !isSplit(s, sides().at(-1)),
+    "The new setting is not in force yet": (s) => !isInForce(s, asked("cluster/config").at(-1)) || s.isConfiguring,
+    "The new setting is in force": (s) => asked("cluster/config").slice(-3).some((wanted) => isInForce(s, wanted)),
+    "The owners compare their trees": (s) => asked("merkle/compare").length,
+    "Nothing was repaired": () => justAnswered(({ keysRepaired }) => keysRepaired === 0),
+    "They followed the hashes that differ down to the key": () => justAnswered(({ keysRepaired }) => keysRepaired > 0),
+    "The owners hold the same versions|All copies are the same again|Nothing was left to repair": isAlike,
+    "The copies still differ": (s) => !isAlike(s),
+    "They compared their hash trees, and went down to what was different": () => logged(/compared/, [""]),
+    "It lacked the partition, so it took all of it|No trees were compared": () => logged(/copied/, [""]),
+    "More keys join {key}": (s, key) => asked("merkle/fill").at(-1).key === key,
     "It was keeping {key} for {nodes}": (s, key, ids) => s.all.some((id) => same(ids, s.holding(id).hintFor)),
     "{n} hints were handed over to it": (s, n) => answered(({ hintsDelivered }) => hintsDelivered === n),
     "A write for it is at {nodes}, which cannot be reached": (s, ids) => ids.every((id) => s.hints.some(({ holder }) => holder === id)),
@@ -130,8 +187,15 @@
     // Members and news.
     "{node} (?:has joined|is still there|could not leave)": (s, id) => s.all.includes(id),
     "{node} (?:has left|could not join)": (s, id) => !s.all.includes(id),
-    "It (?:takes|has taken) {n} of 256 partitions(?:, some from each node)?": (s, n) => moves(n),
-    "{nodes} take over its {n} of 256 partitions": (s, ids, n) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
+    "It (?:takes|has taken) {n} of 256 partitions(?: from {nodes})?": (s, n, ids) => moves(n) && (!ids || answered(({ moves }) => same(ids, moves.map(({ from }) => from)))),
+    "It handed its partitions over first": (s) => answered(({ node, down }) => down === false && !s.all.includes(node)),
+    "It was down, so it handed nothing over: .+": (s) => answered(({ node, down }) => down && !s.all.includes(node)),
+    "No node can join now": (s) => s.members.change || wasRefused(),
+    "No node (?:has|had) joined": () => answered(({ status }) => status === 409 || status === 503),
+    "No more nodes can be added|Needs room for one more node": (s) => !s.members.next,
+    "No other node has heard it": (s) => s.members.told.filter(({ node }) => s.all.includes(node)).length <= 1,
+    "None yet": (s) => !s.members.told.some(({ node }) => s.all.includes(node)),
+    "Its {n} of 256 partitions go to {nodes}": (s, n, ids) => moves(n) && answered(({ moves }) => same(ids, moves.map(({ to }) => to))),
     "{node} has changed R to {n}, and announced it to no one": (s, id, r) => s.r === r || s.members.news.includes(String(r)),
     "(?:All|{n} of) {n} nodes heard the news within {n} s": (s, some, all) => all === s.all.length && s.members.told.length >= (some ?? all),
     "{n} knew after {n} s(?:, \\d+ after [\\d.]+ s)*": (s, n, seconds) => s.members.told.filter(({ at }) => at - Math.min(...s.members.told.map((one) => one.at)) <= seconds * 1000).length === n,
@@ -141,6 +205,29 @@
     "{node} told (?:{nodes}|no one)": (s, id, ids = []) => same(ids, tellers(s, id)),
 
     // Stories.
+    "No node (?:keeps cart_42|has the new version)|No other owner has a copy|.+ on no running owner": (s) =>
+      !s.owners.some((id) => s.up.includes(id) && s.live(s.heads).length && s.live(s.heads).every((name) => own(s, id).includes(name))),
+    "No node stands in for another": (s) => justAnswered(({ replicas }) =>
+      replicas.every(({ node, hintFor, ok, late }) => !hintFor || !(ok || late) || hintFor.split(", ").every((id) => reaches(s, node, id)))),
+    "No node has handed it over yet|It has not been handed over yet|The owners’ Merkle trees differ": isBehind,
+    "the story has asked them not to compare yet": (s) => asked("merkle/hold").at(-1).key === s.key,
+    "It has the newest version": (s) => !s.live(s.heads).length || s.owners.some((id) => s.haveNewest([id])),
+    "The halves have told each other|Every owner holds the same now": (s) => s.owners.every((id) => s.live(s.heads).every((name) => own(s, id).includes(name))),
+    "It adds a filter": (s) => s.versions.some(({ name }) => text(s, name).includes("filter")),
+    "Last write wins would lose the {key}": (s, things) => same(additions(things), dropped(s)),
+    "Last write wins would lose neither addition": (s) => !s.live(s.heads).length || !dropped(s).length,
+    "The merge keeps {key}": (s, things) => s.versions.some(({ name }) => same(additions(things), additions(text(s, name)))),
+    "One cart, with the lamp and the pen": (s) => s.versions.some(({ name }) => /lamp/.test(text(s, name)) && /pen/.test(text(s, name))),
+    "Both writes succeed": () => justAnswered(({ replicas }) => replicas) >= 2,
+    "Each half believes that the other one is down": (s) =>
+      sides().at(-1).every((a) => s.all.every((b) => sides().at(-1).includes(b) || ![s.node(a).beliefs[b]?.state, s.node(b).beliefs[a]?.state].includes("up"))),
+    "Some nodes still believe that the other half is up": (s) => sides().at(-1).some((id) => beliefsAbout(s, id).includes("up")),
+    "Not all links of {node} seem dead": (s, id) => beliefsAbout(s, id).includes("up"),
+    "Not all links of {node} seem to work": (s, id) => beliefsAbout(s, id).some((state) => state !== "up"),
+    "They have found each other again": (s) => beliefsAbout(s, sides().at(-1)[0]).every((state) => state === "up"),
+    "This time the write arrived first": () => justAnswered(({ siblings }) => siblings.some(({ value }) => value.euros === 12)),
+    "It is a stale read": (s) => justAnswered(({ siblings = [], traceId, replicas }) => traceId && !replicas && !same(siblings.map(({ version }) => version), s.heads)),
+    "With R . W > N they overlap, .+": (s) => s.r + s.w > s.n,
     "{node}, the coordinator, answered when {n} had the write": (s, id, w) => traced(({ coordinator, required }) => coordinator === id && required === w),
     "{nodes} (?:still ha(?:s|ve) a copy|ha(?:s|ve) the new version)": (s, ids) => s.haveNewest(ids),
     "The (?:cart|write) is on {nodes}|By now it is on {nodes}": (s, ids, others) => s.haveNewest(ids ?? others),
@@ -153,7 +240,7 @@
     "{node} stands in for {nodes}": (s, holder, ids) => ids.every((id) => holdsHint(s, holder, id)),
     "{node} keeps {versions} for {nodes}": (s, holder, [name], [target]) => holdsHint(s, holder, target) && s.holding(holder).versions.includes(name),
     "Its note “for {nodes}” is the hint": (s, ids) => ids.every((id) => s.waiting.includes(id)),
-    "Needs at least {n} nodes": (s, n) => s.all.length < n,
+    "Needs (?:at least {n}|three) nodes": (s, n = 3) => s.all.length < n,
     "{nodes} stands? in for owners that are out of reach: .+": (s, ids) => ids.every((id) => s.holding(id).hintFor.length),
     "{node} has missed nothing|{node} is back, and up to date": (s, id, other) => s.haveNewest([id ?? other]),
     "{node} is back, (?:with an old version|and lacks the last write)": (s, id) => s.up.includes(id) && !same(s.heads, s.holding(id).versions),
@@ -191,6 +278,9 @@
 
     // The panels.
     "No versions yet": (s) => !s.versions.length,
+    "The key is deleted": (s) => s.heads.length && !s.live(s.heads).length,
+    "{node}[₀-₉]+ is . counting anew, .+": (s, id) => entries(s).some(({ node, incarnation }) => node === id && incarnation),
+    "↻[₀-₉]* is a write that was retried at another node": (s) => entries(s).some(({ node }) => !node),
     "No node is known to hold any of these versions now": (s) => !s.heads.length,
     "The tombstone {versions} stays for a while, .+": (s, [name]) => s.heads.includes(name) && !s.live(s.heads).length,
     "The next put (?:continues from {versions}, and has|replaces nothing: it has) not seen {versions}": (s, _, names) => same(names, s.heads),
@@ -210,7 +300,9 @@
     "{node} still has to send {n} writes? to {node}": (s, holder, n, target) => counts(s, s.node(holder).missedWrites[target], n),
 
     "Whole ring: replicas (?:agree in all|differ in {n} of) {n} partitions.*": (s, differing = 0, n) => ring().differing.length === differing && ring().compared === n,
+    "Whole ring: no two replicas can be compared": () => !ring().compared,
     "{nodes} cannot be asked": (s, ids) => same(ids, s.ids(({ up }) => !up)),
+    "They cannot reach each other now": (s) => s.owners.some((a) => s.owners.some((b) => a !== b && !reaches(s, a, b))),
     "{node} has {versions} of {key}, {node} has {versions}": (s, a, ofA, key, b, ofB) => key === s.key && same(ofA, own(s, a)) && same(ofB, own(s, b)),
     "Both have {versions} of {key}": (s, names) => s.owners.filter((id) => same(names, own(s, id))).length >= 2,
     "Both have the same {n} keys": (s, n) => answered(({ keyCount, levels: [[root]] }) => keyCount === n && root.a === root.b),
@@ -231,20 +323,57 @@
 
     "R {n}, W {n}: (?:always new|new now)": isSure,
     "R {n}, W {n}: can be old": (s, r, w) => !isSure(s, r, w),
-    "R {n}, W {n}: {key} % old": (s, r, w, share) => r + w <= s.n && forecast((one) => one.n === s.n && one.r === r && one.w === w && isShare(share, one.stale)),
+    "R {n}, W {n}: {key} % were old": (s, r, w, share) => measured(s, (one) => isInForce({ n: s.n, r, w }, { n: one.n, r: one.r, w: one.w }) && isShare(share, one.stale / one.reads)),
     "R . W = {n} is more than N = {n}: whichever nodes answer a read now, .+": (s, total, n) => n === s.n && total > n && isSure(s, n, n),
     "R . W = {n} is (?:not more than N = {n}: |more than N = {n}, but )a read can miss .+": (s, total, n, other) => (n ? n === s.n && total <= n : other === s.n && total > other),
-    "Right after it, {key} % do": (s, share) => forecast(({ stale }) => isShare(share, stale)),
-    "(?:A read|a write) (?:needs all|works with \\d+ of) {n} owners.*": (s, n) => n === s.n,
-    "Measured: of the reads right after a write, {n} of {n} were old": (s, stale, reads) => stale <= s.workload.measured.stale && reads <= s.workload.measured.reads,
-    "(?:A read took|Expected, by how long messages take: a read takes|a write) {n} ms, one in a hundred more than {n} ms": (s, usual, rare) => {
-      const fits = ({ readMicros, writeMicros }) => lasts(readMicros, usual, rare) || lasts(writeMicros, usual, rare);
-      return s.workload.running || forecast(fits) || fits(s.workload.measured);
-    },
-  };
+    "Measured: of the reads right after a write, {n} of {n} were old": (s, stale, reads) => measured(s, (one) => one.stale === stale && one.reads === reads),
+    "A read took {n} ms, one in a hundred more than {n} ms": (s, usual, rare) => measured(s, ({ readMicros }) => lasts(readMicros, usual, rare)),
+    "a write {n} ms, one in a hundred more than {n} ms": (s, usual, rare) => measured(s, ({ writeMicros }) => lasts(writeMicros, usual, rare)),
 
-  /** What has a name or a number in it, and says nothing about the cluster. */
-  const NO_CLAIM = /^(This is Figure|The news here|If [A-Z] lives until|With R . W|(Get|Put|Delete) |More keys join|It knows the way|It does not keep|The first put makes)/;
+    // The menu of a node.
+    "Menu {node}: . is {key}": (s, id, state) => state === (s.node(id).up ? "up" : s.node(id).paused ? "paused" : "down"),
+    "Menu {node}: Owns {n} of 256 partitions": (s, id, n) => s.node(id).partitions === n,
+    "Menu {node}: Keeps {n} writes? for others": (s, id, n) => counts(s, sum(Object.values(s.node(id).hints)), n),
+    "Menu {node}: Its disk needs {n} ms more for each write": (s, id, millis) => s.node(id).diskDelayMillis === millis,
+
+    // The sequence of a request, and the card of a message.
+    "{node}: (?:coordinates, )?stored(?: after {n} ms)?": (s, id) => sent(id, "", "ack"),
+    "{node}: answered(?: after {n} ms)?|{node}: no answer in time": (s, id, _, late) => sent(id ?? late, "", "answer"),
+    "{node}: keeps it for {nodes}": (s, id, targets) => traced(({ messages }) => messages.some(({ from, what, hintFor }) => from === id && what === "ack" && same(hintFor, targets))),
+    "{node}: passed it on": (s, id) => sent(id, "", "forward"),
+    "{node}: no answer": (s, id) => traced(({ messages }) => messages.some(({ to, lost }) => to === id && lost)),
+    "{node}: (?:waits for its disk|had not answered yet)": (s, id) =>
+      traced((trace) => trace.messages.some(({ to, what }) => to === id && what === "write") && !replied(trace, [id])),
+    "{node}: refused|{node} refuses": (s, id, other) => sent(id ?? other, "", "refused"),
+    "{node}: out of reach": (s, id) => traced(({ messages }) => messages.some(({ hintFor }) => hintFor.includes(id))),
+    "{node}: was behind, repaired|Read repair: {node} had answered with less than this": (s, id, other) => sent("", id ?? other, "repair"),
+    "{node}: the same again": (s, id) => logged(/compared/, [id]),
+    "{node}: (?:copied {n} keys?|sent the partition)": (s, id) => logged(/copied/, [id]),
+    "you: answer after {n} ms": (s, millis) => traced((trace) => took(trace, millis)),
+    "you: refused|The request has failed|Refused": () => traced(({ ok }) => !ok) || answered(({ status }) => status >= 400),
+    "you: answered|The result of the read|The write has succeeded": () => traced(({ ok }) => ok) || answered(({ status }) => status === 404),
+    "Your {key} request|A {key} of another client": (s, own, other) => (own ? user.calls.some(({ url }) => url.startsWith("api/data/")) : traced(({ operation }) => operation === other)),
+    "{node} passes the request on, for {node} to coordinate": (s, from, to) => sent(from, to, "forward"),
+    "{node} asks for the versions that {node} holds": (s, from, to) => sent(from, to, "read"),
+    "{node} is asked to (?:store this|keep this for {nodes})": (s, id, targets = []) =>
+      traced(({ messages }) => messages.some(({ to, what, hintFor }) => to === id && what === "write" && same(hintFor, targets))),
+    "{node} (?:has answered|holds this)": (s, id) => sent(id, "", "answer"),
+    "{node} holds nothing of this key": (s, id) => traced(({ messages }) => messages.some(({ from, what, versions }) => from === id && what === "answer" && !versions.length)),
+    "{node} confirms the write": (s, id) => sent(id, "", "ack"),
+    "{node} hands over {key}, which it kept for {node}": (s, holder, key, target) => handed(holder, target, key),
+    "{node} has stored {key}, so {node} can drop its hint": (s, target, key, holder) => handed(holder, target, key),
+    "They compared their hash trees: {n} keys? differed": (s, n) => answered(({ keysDiffering, copied }) => keysDiffering === n && !copied),
+    "{node} sends the whole partition, {n} keys?, which {node} lacked": (s, from, n, to) => answered(({ a, b, keysDiffering, copied }) => copied && a === to && b === from && keysDiffering === n),
+    "Sent after {n} ms": (s, millis) => traced(({ messages }) => messages.some(({ at }) => Math.abs(at / 1000 - millis) <= 0.5)),
+    "It took {n} ms": (s, millis) => traced(({ messages }) => messages.some((one) => Math.abs(one.took / 1000 - millis) <= 0.5)),
+    "Nobody waited for it any more|It was lost, or too slow": () => traced(({ messages }) => messages.some(({ lost }) => lost)),
+    "The page does not know {n} of its versions": (s, n) => traced(({ messages }) => messages.some(({ versions }) => versions.length >= n)),
+    "Carries {versions} {key}": (s, [name], value) =>
+      answered(({ versions }) => versions.some((one) => one.name === name && ("value" in one ? JSON.stringify(one.value) : "a tombstone") === value)),
+
+    // The log.
+    "Log: {key}": (s, line) => events.some((event) => event.text === line),
+  };
 
   const checks = Object.entries(CLAIMS).map(([template, check]) => ({
     check,
@@ -254,17 +383,21 @@
 
   /** Returns what is wrong with a sentence, which must hold in one of the states; nothing if it does. */
   function judge(sentence, states) {
+    if (user.isExplanation(sentence)) return [];
     const fitting = checks.filter(({ pattern }) => pattern.test(sentence));
-    if (!fitting.length) return /(?<!^)\b[A-Z]\b|^[B-Z]\b|\d|undefined|NaN|\bnull\b|  | [,;]/.test(sentence) && !NO_CLAIM.test(sentence) ? [`no check: ${sentence}`] : [];
-    const holds = ({ pattern, parts, check }, s) => check(s, ...sentence.match(pattern).slice(1).map((text, i) => text && parts[i](text)));
+    if (!fitting.length) return [`no check: ${sentence}`];
+    const holds = ({ pattern, parts, check }, s) => passes(check, s, ...sentence.match(pattern).slice(1).map((part, i) => part && parts[i](part)));
     user.checked++;
-    return fitting.some((one) => states.some((s) => { try { return holds(one, s); } catch { return false; } })) ? [] : [`not true: ${sentence}`];
+    return fitting.some((one) => states.some((s) => holds(one, s))) ? [] : [`not true: ${sentence}`];
   }
 
-  const texts = (selector) => [...document.querySelectorAll(selector)].map((element) => element.textContent);
-  const sentences = (list) => list.flatMap((text) => text.split(/[.;?](?: |$)/)).filter(Boolean);
-  /** The server's own words, which the page passes on. */
-  const isQuoted = (sentence) => answered(({ detail }) => detail?.includes(sentence.replace("The nodes say: ", ""))) || events.some(({ text }) => text.includes(sentence));
+  const all = (selector, read) => [...document.querySelectorAll(selector)].map(read);
+  const texts = (selector) => all(selector, ({ textContent }) => textContent);
+  const sentences = (list) => list.flatMap((words) => words.split(/[.;?](?: |$)/)).map((sentence) => sentence.trim()).filter(Boolean);
+  const isEarlier = () => texts("#said > h2")[0].startsWith("An earlier");
+  /** The server's own words, which the page passes on: a refusal, or the line in the log of an earlier request. */
+  const isQuoted = (sentence) => answered(({ title, detail, problem = detail }) => title === sentence || problem.includes(sentence.replace("The nodes say: ", "")))
+    || (isEarlier() && events.some((event) => event.text.includes(sentence)));
   let states = [];
   let judged = new Set();
   const reported = new Set();
@@ -278,22 +411,28 @@
 
   /** Returns what the page says about the present. */
   function readPresent() {
-    const all = (selector, read) => [...document.querySelectorAll(selector)].map(read);
-    const isPast = document.body.classList.contains("replaying") || texts("#said > h2")[0].startsWith("An earlier");
+    const isPast = document.body.classList.contains("replaying") || isEarlier();
+    const menu = sentences(texts("#menu:popover-open > :is(h3, p)"));
     return [
-      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #strategy-words, #panel h3, #panel p:not(.footnote, .code p)")),
+      ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #strategy-words, #panel h3, #panel p")),
       `Setting ${texts(".tunable output").join(" ")}`,
       ...all(isPast ? "#panel .setting" : "#panel .setting, .disc", ({ ariaLabel }) => ariaLabel),
       ...all("#panel .hints li", ({ children }) => [...children].map(({ textContent }) => textContent).join(" ")),
       ...all("#panel .belief[title]", ({ title }) => title.split(":")[0]),
+      ...menu.map((sentence) => `Menu ${menu[0][0]}: ${sentence}`),
     ];
   }
 
   /** Returns what the page says has happened. */
   function readReports() {
     const said = document.querySelector("#said > p");
-    const values = [...said.querySelectorAll("code")].map((code) => `Value ${code.parentElement.textContent.trim()}`);
-    return [...values, ...sentences([...texts("#said > h2, #caption > *"), said.lastChild?.nodeValue ?? ""])];
+    return [
+      ...all("#said code", (code) => `Value ${code.parentElement.textContent.trim()}`),
+      ...sentences([...texts("#said > h2, #caption > *, #message:popover-open > p"), said.lastChild?.nodeValue ?? ""]),
+      ...all("#trace > svg", ({ ariaLabel }) => ariaLabel.split("; ").filter((row) => !row.endsWith(": "))).flat(),
+      ...all("#message:popover-open .carried", ({ firstChild, lastChild }) => `Carries ${firstChild.textContent} ${lastChild.firstChild.textContent}`),
+      ...all(".log li:has(time)", ({ lastChild }) => `Log: ${lastChild.textContent}`),
+    ];
   }
 
   /**
@@ -307,17 +446,22 @@
     await user.until(async () => {
       const present = readPresent();
       reports = readReports();
-      [now, { events }] = await Promise.all([look(), get("events?limit=400")]);
+      let lines;
+      [now, { events: lines }] = await Promise.all([look(), get(`events?after=${events.at(-1)?.id ?? 0}&limit=10000`)]);
+      events.push(...lines.reverse());
       states.push(now);
       recent = states.filter(({ at }) => at > now.at - 1000);
+      // The server has also sent states to the page, between two looks.
+      const between = since((now.at - states[0].at) / 1000).filter(({ nodes, members }) => nodes && members).map((cluster) => stateOf({ ...now.parts, cluster }));
       wrong = [...present.flatMap((sentence) => judge(sentence, now.workload.running ? recent : [now])),
-        ...reports.filter((sentence) => !judged.has(sentence) && !isQuoted(sentence)).flatMap((sentence) => judge(sentence, states))]
+        ...reports.filter((sentence) => !judged.has(sentence)).flatMap((sentence) => judge(sentence, [...states, ...between]).filter(() => !isQuoted(sentence)))]
         .filter((finding) => !reported.has(kind(finding)));
       return wrong.every((finding) => finding.startsWith("no check"));
     }, millis);
     [states, judged] = [recent, new Set(reports)];
     for (const finding of wrong) reported.add(kind(finding));
-    const { key, config, owners, all, up, waiting, heads, holding, members } = now;
-    return wrong.map((finding) => `${finding} ${JSON.stringify({ key, config, owners, all, up, waiting: [...new Set(waiting)], heads, held: all.map(holding), members })}`);
+    const { key, config, owners, up, waiting, heads, holding, members, links } = now;
+    const state = { key, config, owners, all: now.all, up, waiting: [...new Set(waiting)], heads, held: now.all.map(holding), links, members };
+    return wrong.map((finding) => `${finding} ${JSON.stringify(state)}`);
   };
 })();

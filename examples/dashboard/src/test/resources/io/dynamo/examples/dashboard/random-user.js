@@ -2,15 +2,28 @@
 (() => {
   const CONTROLS = "button, select, input, summary, a[href^='#'], [role=button], circle.dot, .link .hit";
   const send = window.fetch.bind(window);
-  const user = (window.user = { send, answers: [], pending: new Set(), removedWhileDown: 0 });
+  const user = (window.user = { send, answers: [], calls: [], received: [], pending: new Set(), removedWhileDown: 0 });
+
+  function record(answer) {
+    user.answers.push(answer);
+    user.received.push({ answer, at: performance.now() });
+  }
+
+  window.EventSource = class extends EventSource {
+    constructor(url) {
+      super(url);
+      this.addEventListener("events", ({ data }) => JSON.parse(data).forEach((event) => record(event.data)));
+    }
+  };
 
   window.fetch = async (url, request) => {
-    const call = { url, since: performance.now() };
+    const call = { url, body: request.body && JSON.parse(request.body), since: performance.now() };
+    user.calls.push(call);
     user.pending.add(call);
     try {
       const response = await send(url, request);
       const body = await response.clone().json().catch(() => ({}));
-      user.answers.push(body);
+      record(body);
       if (request.method === "DELETE" && body.down) user.removedWhileDown++;
       return response;
     } finally {
@@ -18,7 +31,7 @@
     }
   };
 
-  user.isIdle = () => !user.pending.size && document.querySelector("#reset").ariaDisabled !== "true";
+  user.isIdle = () => !user.pending.size && document.querySelector("#caption").ariaBusy !== "true";
   /** Waits until a condition holds, or the time is up. Returns whether it holds. */
   user.until = async (check, millis) => {
     for (const end = performance.now() + millis; !(await check());) {

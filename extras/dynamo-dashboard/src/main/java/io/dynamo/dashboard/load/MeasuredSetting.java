@@ -1,8 +1,7 @@
 package io.dynamo.dashboard.load;
 
 import io.dynamo.dashboard.model.ClusterState.Config;
-import io.dynamo.dashboard.model.Durations;
-import io.dynamo.dashboard.model.Latency;
+import io.dynamo.dashboard.load.Durations.Latency;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,9 +29,6 @@ final class MeasuredSetting {
         this.config = config;
     }
 
-    Config config() {
-        return config;
-    }
 
     synchronized void wrote(long nanos) {
         writeMicros.add(TimeUnit.NANOSECONDS.toMicros(nanos));

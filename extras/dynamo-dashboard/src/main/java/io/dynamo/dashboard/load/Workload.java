@@ -1,5 +1,6 @@
 package io.dynamo.dashboard.load;
 
+import java.util.Map;
 import io.dynamo.api.Context;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
@@ -48,7 +49,7 @@ public final class Workload implements AutoCloseable {
      * @param refused how many writes were not acknowledged; some may still have been stored
      * @param lost how many acknowledged writes no replica has
      * @param found how many writes the last complete check found; 0 while there is a fault
-     * @param measured the measurements for the current N, R and W
+     * @param measured the measurements for each setting of N, R and W that the workload has run with
      */
     record Progress(
             boolean running,
@@ -57,7 +58,7 @@ public final class Workload implements AutoCloseable {
             long refused,
             long lost,
             long found,
-            MeasuredSetting.Result measured) {}
+            List<MeasuredSetting.Result> measured) {}
 
     /** The keys that were written and deleted since the last report. */
     public record Touched(List<String> written, List<String> deleted) {}
@@ -82,7 +83,7 @@ public final class Workload implements AutoCloseable {
     private final String prefix = "load-" + Long.toString(clock.millis(), Character.MAX_RADIX) + "-";
     private List<Future<?>> clients = List.of();
     private boolean isWatched;
-    private volatile MeasuredSetting measured = new MeasuredSetting(new Config(0, 0, 0));
+    private final Map<Config, MeasuredSetting> measured = new ConcurrentHashMap<>();
     private volatile long found;
     private Iterator<String> round = Collections.emptyIterator();
     private long foundInRound;
@@ -140,7 +141,7 @@ public final class Workload implements AutoCloseable {
                 refused.get(),
                 writes.lost(clock.millis()),
                 found,
-                measured.result());
+                measured.values().stream().map(MeasuredSetting::result).toList());
     }
 
     private synchronized void publish() {
@@ -174,11 +175,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private MeasuredSetting measured() {
-        Config now = watch.config();
-        if (!measured.config().equals(now)) {
-            measured = new MeasuredSetting(now);
-        }
-        return measured;
+        return measured.computeIfAbsent(watch.config(), MeasuredSetting::new);
     }
 
     private static Set<Long> writesIn(Found found) {

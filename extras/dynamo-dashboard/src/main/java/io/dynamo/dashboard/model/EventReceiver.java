@@ -27,7 +27,6 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     private final HintTable hints;
     private final Comparisons comparisons;
     private final GossipNews gossip;
-    private final RoundTrips roundTrips;
     private final ClusterBackend backend;
     private final ViewChanges views;
     private final Set<String> slowed = ConcurrentHashMap.newKeySet();
@@ -44,12 +43,12 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         this.hints = parts.hints();
         this.comparisons = parts.comparisons();
         this.gossip = parts.gossip();
-        this.roundTrips = parts.roundTrips();
+        
     }
 
     /** The tables that the events fill. */
     public record Parts(
-            Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip, RoundTrips roundTrips) {}
+            Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip) {}
 
     @Override
     public void accept(NodeEvent event) {
@@ -83,7 +82,6 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         boolean isWatched = keys.isWatched(done.key());
         var unused = traces.add(done, replica -> isWatched && backend.reaches(done.node(), replica))
                 .thenAccept(trace -> {
-                    roundTrips.add(trace);
                     if (isWatched) {
                         journal.append("trace", trace);
                         log.add(trace);

@@ -113,9 +113,13 @@ public final class KeyHistories {
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));
     }
 
-    /** Forgets the versions of a key that no node stores, and returns their dots. */
-    public synchronized List<String> forgetReplaced(String key) {
-        return isWatched(key) ? of(key).forgetReplaced() : List.of();
+    /** Forgets the versions of a key that no node stores. Publishes and returns what is left. */
+    public synchronized View forgetReplaced(String key) {
+        KeyHistory history = keys.getOrDefault(key, new KeyHistory(text));
+        history.forgetReplaced();
+        View left = new View(key, history.versions(), history.heads(), history.holdings());
+        journal.append("history", left);
+        return left;
     }
 
     synchronized boolean isWatched(String key) {

@@ -1,6 +1,5 @@
 package io.dynamo.dashboard.model;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.Trace;
 import io.dynamo.api.Trace.Message;
@@ -78,8 +77,6 @@ public record RequestTrace(
      * @param ok whether it reported success in time
      * @param late whether it succeeded, but its answer was late or lost
      * @param micros when its answer arrived or, without an answer, when the request was sent
-     * @param doneMicros the time from sending the request until the replica had finished
-     * @param backMicros the answer's time in flight
      * @param hintFor the primary for which it stores the version; absent for a primary
      */
     public record Replica(
@@ -87,8 +84,7 @@ public record RequestTrace(
             boolean ok,
             boolean late,
             long micros,
-            @JsonIgnore long doneMicros,
-            @JsonIgnore long backMicros,
+            
             @Nullable String hintFor) {}
 
     static RequestTrace of(long id, NodeEvent.RequestDone done, List<Message> messages) {
@@ -148,16 +144,13 @@ public record RequestTrace(
                             !back.what().equals(name(What.REFUSED)),
                             false,
                             back.at() + back.took(),
-                            back.at() - sent.at(),
-                            back.took(),
+                            
                             hintFor))
                     .orElseGet(() -> new Replica(
                             sent.to(),
                             false,
                             messages.stream().anyMatch(back -> isAnswer(back, sent)),
                             sent.at(),
-                            0,
-                            0,
                             hintFor));
             replicas.add(replica);
         }

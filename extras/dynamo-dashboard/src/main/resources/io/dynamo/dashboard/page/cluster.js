@@ -161,6 +161,7 @@ export class Cluster {
   receive({ type, data }) {
     if (type === "cluster") this.take(data);
     if (type === "key") this.takeKey(data);
+    if (type === "history") this.takeHistory(data);
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
     if (type === "workload") this.workload = data;
     if (type === "keys") this.takeWritten(data);
@@ -234,6 +235,12 @@ export class Cluster {
     this.tidy();
   }
 
+  /** Replaces all that is known of a key's versions. */
+  takeHistory(history) {
+    this.versions.delete(history.key);
+    if (history.versions.length) this.takeKey(history);
+  }
+
   turnOf(key) { return this.places.get(key)?.turn ?? this.keys.get(key) ?? 0; }
   partitionOf(key) { return this.places.get(key)?.partition ?? 0; }
   listOf(key) { return this.places.get(key)?.list ?? this.ids; }
@@ -305,16 +312,15 @@ export class Cluster {
     return this.finish("delete", key, this.own(ask("DELETE", `data/${path(key)}?${new URLSearchParams(query)}`)), via);
   }
 
-  /** Deletes a key without a picture, and forgets its history. Only the tombstone stays. */
+  /** Deletes a key without a picture. */
   async clear(key) {
-    if (this.heads(key).length) {
-      const { context } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
-      await this.arrived(key, await this.own(ask("DELETE", `data/${path(key)}?context=${context}`)));
-    }
-    if (!this.versions.has(key)) return;
-    const { forgotten } = await ask("DELETE", `versions/${path(key)}`);
-    this.versions.set(key, this.versions.get(key).filter(({ dot }) => !forgotten.includes(dot)));
+    if (!this.heads(key).length) return;
+    const { context } = await this.own(ask("GET", `data/${path(key)}`)).catch(unlessAbsent);
+    await this.arrived(key, await this.own(ask("DELETE", `data/${path(key)}?context=${context}`)));
   }
+
+  /** Forgets the versions of a key that no node holds. The stream tells all pages what is left. */
+  forget(key) { return ask("DELETE", `versions/${path(key)}`); }
 
   get(key, via) {
     const call = { method: "GET", path: `data/${path(key)}${via ? `?node=${via}` : ""}` };
@@ -438,7 +444,6 @@ export class Cluster {
   }
 
   trace(id) { return ask("GET", `traces/${id}`); }
-  latency() { return ask("GET", "latency"); }
 
   // --- replicas
 

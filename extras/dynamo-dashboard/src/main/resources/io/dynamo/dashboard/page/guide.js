@@ -51,10 +51,20 @@ export function createGuide(ui, tours) {
     await cluster.configure({ n, r: Math.min(2, n), w: Math.min(2, n) });
     await settled();
     for (const id of cluster.ids.slice(cluster.members.initial)) await ui.remove(id);
-    if (tour.key) await cluster.open(tour.key).then(() => cluster.clear(tour.key));
+    if (tour.key) await clear(tour.key);
     await ui.calm();
     await ui.open(tour.key ?? ui.key);
     if (tour.tab) ui.tab(tour.tab);
+  }
+
+  /** Leaves at most a tombstone, as v0, so that a story always begins with v1. */
+  async function clear(key) {
+    await cluster.open(key);
+    await cluster.clear(key);
+    if (!cluster.versions.has(key)) return;
+    await ui.until(() => Object.values(cluster.holdings(key)).every(({ old, hint }) => !old && !hint), 3);
+    await cluster.forget(key);
+    await ui.until(() => (cluster.versions.get(key) ?? []).every(({ name }) => name === "v0"), 3);
   }
 
   async function play(step) {
@@ -141,6 +151,7 @@ export function createGuide(ui, tours) {
     const lack = step ? "" : tour.lacks?.();
     const { title, text } = step ? at : tour;
     $("tour").value = (goal ?? at).tour.id;
+    $("caption").setAttribute("aria-busy", String(!!goal));
     $("caption").replaceChildren(h("h2", {}, title), h("p", {}, (lack || text).split("*").map((part, i) => (i % 2 ? h("dfn", {}, part) : part))));
     $("dots").replaceChildren(...tour.steps.map((_, i) =>
       h("li", { class: i < step ? "done" : "", "aria-current": i === step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));

@@ -13,9 +13,9 @@ import { drawHints } from "./hints.js";
 import { drawGossip } from "./gossip.js";
 import { createRumours } from "./rumour.js";
 import { wholeRing } from "./whole-ring.js";
-import { drawQuorum, learn } from "./quorum.js";
+import { drawQuorum } from "./quorum.js";
 import { drawLog } from "./log.js";
-import { closeOutdatedMenu, openMenu } from "./menu.js";
+import { openMenu, updateMenu } from "./menu.js";
 import { createPlayer } from "./player.js";
 import { closeMessage, openMessage } from "./message.js";
 import { earlier } from "./earlier.js";
@@ -70,7 +70,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
 
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
-  say(`${and(cluster.primaries(page.key))} ${cluster.keys.has(page.key) ? "" : "will "}keep ${page.key}`, `Its place on the ring decides that: the next ${["", "one", "two", "three", "four", "five"][cluster.config.n] ?? cluster.config.n} nodes clockwise lead its preference list.`);
+  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, "A key’s place on the ring decides that: the next N nodes clockwise lead its preference list.");
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
@@ -146,15 +146,16 @@ function missed(id) {
 function lost(id) {
   const { hint } = cluster.holdings(page.key)[id];
   if (hint) return `It was keeping ${page.key} for ${and(hint.for)}.`;
-  return cluster.primaries(page.key).includes(id) ? `It was one of the ${cluster.config.n} that keep ${page.key}. The others go on.` : `It does not keep ${page.key}, so nothing changes for this key.`;
+  if (!cluster.primaries(page.key).includes(id)) return `It is no owner of ${page.key}.`;
+  return cluster.config.n === 1 ? `It was the only owner of ${page.key}.` : `It was one of the ${cluster.config.n} that keep ${page.key}.`;
 }
 
 const compare = () => attempt(async () => {
   if ($("compare")) $("compare").disabled = true;
   say("The owners compare their trees", "They wait a few seconds for writes that are under way.");
   const { keysRepaired } = await cluster.exchange(page.key);
-  if (!keysRepaired) say("The trees are equal", "Nothing had to be repaired.");
-  await until(() => !differs(), 3);
+  if (keysRepaired) await until(() => !differs(), 3);
+  else say("Nothing was repaired", differs() ? "The copies still differ. Owners can compare only while they reach each other." : "The owners hold the same versions.");
   render();
   return { keysRepaired };
 });
@@ -169,11 +170,10 @@ const configure = (change) => attempt(async () => {
   if (isSlow && Object.entries(change).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in force", "");
   ring.sync();
   render();
-  await measure();
 });
 const cut = (a, b) => cluster.can.cut && attempt(async () => {
   await cluster.cut(a, b);
-  say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`, "All other links are as they were.");
+  say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`, "");
   ring.sync();
   render();
 });
@@ -304,7 +304,7 @@ function headline(title, text, values = []) {
 
 function render() {
   if (page.via && (!cluster.ids.includes(page.via) || cluster.isLeaving(page.via))) ui.via("");
-  closeOutdatedMenu(cluster);
+  updateMenu(cluster, showMenu);
   if (page.ownersSaid && page.ownersSaid !== cluster.primaries(page.key).join()) sayOwners();
   renderHealth();
   renderTunables();
@@ -422,11 +422,7 @@ function showTab(name) {
   page.rounds = 0;
   render();
   compareAll();
-  if (name === "quorum") measure();
 }
-
-/** What the nodes have measured makes the consequences of N, R and W concrete. */
-const measure = () => attempt(async () => { if (learn(await cluster.latency())) render(); });
 
 function arrows(event) {
   const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
@@ -595,12 +591,10 @@ async function start() {
   document.body.classList.toggle("read-only", !cluster.can.write);
   document.body.classList.toggle("no-faults", !cluster.can.fail);
   document.querySelector(".story").hidden = !cluster.can.fail;
-  await measure();
   const usualKey = cluster.can.write ? page.key : cluster.keys.keys().next().value ?? page.key;
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);
-  setInterval(() => { if (cluster.workload.running && !document.hidden) measure(); }, 5000);
   if (cluster.can.fail) guide.start();
   document.body.dataset.ready = "";
 }

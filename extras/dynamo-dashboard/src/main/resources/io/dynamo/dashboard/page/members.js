@@ -54,13 +54,13 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
   });
 
   const add = () => follow(() => cluster.add(),
-    (plan) => [changeWords(cluster) || `${plan.node} is joining`, `It takes ${count(plan)}, some from each node. Reads and writes go on.`],
-    (plan) => (cluster.ids.includes(plan.node) ? [`${plan.node} has joined`, `It has taken ${count(plan)}. The others stay where they were.`] : [`${plan.node} could not join`, "The log says why."]));
+    (plan) => [changeWords(cluster) || `${plan.node} is joining`, `It takes ${count(plan)} from ${and([...new Set(plan.moves.map(({ from }) => from))])}.`],
+    (plan) => (cluster.ids.includes(plan.node) ? [`${plan.node} has joined`, `It has taken ${count(plan)}.`] : [`${plan.node} could not join`, "The log says why."]));
 
   const remove = (id) => follow(() => cluster.remove(id),
-    (plan) => [changeWords(cluster) || `${id} is leaving`, `${and(plan.moves.map(({ to }) => to))} take over its ${count(plan)}. Reads and writes go on.`],
+    (plan) => [changeWords(cluster) || `${id} is leaving`, `Its ${count(plan)} go to ${and([...new Set(plan.moves.map(({ to }) => to))])}.`],
     ({ down }) => (cluster.ids.includes(id) ? [`${id} could not leave`, "The log says why."]
-      : [`${id} has left`, down ? "It was down, so it handed nothing over: a write that no other node had is lost." : "The others have all its keys."]));
+      : [`${id} has left`, down ? "It was down, so it handed nothing over: a write that no other node had is lost." : "It handed its partitions over first."]));
 
   function render() {
     const { change, next } = cluster.members;

@@ -5,18 +5,32 @@ import { h, token } from "./draw.js";
 /** What else can happen to a link. */
 const FAULTS = { "100 ms slower": { delayMillis: 100 }, "loses a fifth": { lossPercent: 20 }, "cut one way": { cut: true, oneWay: true }, works: {} };
 
-/** Closes a menu that was made for other members: its buttons would name a node that has left. */
-export function closeOutdatedMenu({ ids }) {
+/** What the buttons of a menu depend on. */
+const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isPaused(id), cluster.slowDisks.includes(id),
+  cluster.faults.filter(({ from, to }) => from === id || to === id), cluster.members.change, cluster.config.n]);
+
+function about(cluster, id) {
+  const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
+  const kept = Object.values(hints).reduce((a, b) => a + b, 0);
+  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isElsewhere(id) && "It is in another process.",
+    kept && `Keeps ${kept} ${kept === 1 ? "write" : "writes"} for others.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
+}
+
+/** Keeps an open menu true. One that was made for other members closes: its buttons would name a node that has left. */
+export function updateMenu(cluster, reopen) {
   const menu = /** @type {any} */ (document.getElementById("menu"));
-  if (menu.matches(":popover-open") && menu.dataset.members !== ids.join()) menu.hidePopover();
+  const { node, members, situation: shown } = menu.dataset;
+  if (!menu.matches(":popover-open")) return;
+  if (members !== cluster.ids.join()) menu.hidePopover();
+  else if (shown !== situation(cluster, node)) reopen(node);
+  else menu.querySelector("p").textContent = about(cluster, node);
 }
 
 /** @param {string} id @param {any} page */
 export function openMenu(id, page) {
   const { cluster, ring, via, kill, revive, cut, split, attempt, enter, done, members } = page;
   const menu = /** @type {any} */ (document.getElementById("menu"));
-  const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
-  const kept = Object.values(hints).reduce((a, b) => a + b, 0);
+  const slow = cluster.slowDisks.includes(id);
   const others = cluster.ids.filter((other) => other !== id);
   const isCut = others.some((other) => cluster.cuts.has(cluster.link(id, other)));
   const isBad = cluster.faults.some(({ from, to }) => from === id || to === id);
@@ -30,10 +44,10 @@ export function openMenu(id, page) {
   const act = (run) => async () => { menu.hidePopover(); await attempt(run); done(); };
   const network = (change) => cluster.change("POST", "network", { from: id, ...change });
   const { fail, cut: canCut, write, join } = cluster.can;
-  menu.dataset.members = cluster.ids.join();
+  Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: situation(cluster, id) });
   menu.replaceChildren(...[
     h("h3", {}, token(id), cluster.isUp(id) ? " is up" : cluster.isPaused(id) ? " is paused" : " is down"),
-    h("p", {}, `Owns ${partitions} of ${cluster.partitions} partitions.${cluster.isElsewhere(id) ? " It is in another process." : ""}${kept ? ` Keeps ${kept} ${kept === 1 ? "write" : "writes"} for others.` : ""}${slow ? ` Its disk needs ${slow} ms more for each write.` : ""}`),
+    h("p", {}, about(cluster, id)),
     canCut && h("div", { class: "wires", role: "group", "aria-label": `Links of ${id}` }, h("span", {}, "Links"), others.map((other) => {
       const works = !cluster.cuts.has(cluster.link(id, other));
       return h("button", { type: "button", "aria-pressed": String(works), "aria-label": `Link to ${other}`, title: works ? `Cut the link to ${other}` : `Mend the link to ${other}`, onclick: () => toggle(other) }, token(other, works ? "" : "off"));

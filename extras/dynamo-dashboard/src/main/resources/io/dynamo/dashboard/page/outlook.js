@@ -26,7 +26,7 @@ export function outlook(cluster, key, config) {
   const doubt = unreadable(cluster, key) || (overlap ? doubtful(cluster, key, config) : "");
   const isSure = overlap && !doubt;
   const { short, also } = consequence(config, cluster.workload, isSure);
-  return { isSure, reads: doubt || short, also: standIns(cluster, key, config) || also };
+  return { isSure, reads: doubt || short, also: standIns(cluster, key, config) || also || "All owners of this key are up." };
 }
 
 const holds = ({ own, hint }, version) => [...own, ...(hint?.versions ?? [])].includes(version);

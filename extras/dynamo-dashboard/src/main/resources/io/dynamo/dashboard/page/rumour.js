@@ -101,7 +101,7 @@ export function rumourTour(ui) {
         subject: "panel",
         run: tell,
         title: () => reach(news),
-        text: () => `${growth(news)} Each one passed it on: *gossip*.`,
+        text: () => `${growth(news)} A node that knows passes it on: *gossip*.`,
       },
       {
         button: () => `Cut ${first()}–${last()}, tell ${first()}`,

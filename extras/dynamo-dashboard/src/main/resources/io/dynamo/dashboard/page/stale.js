@@ -11,7 +11,7 @@ const price = (euros) => JSON.stringify({ euros });
 /** @param {any} ui what the page offers @returns {import("./guide.js").Tour} */
 export function staleRead(ui) {
   const { cluster } = ui;
-  const { at, get, held, holders, put, step } = createSteps(ui);
+  const { at, get, held, put, step, where } = createSteps(ui);
   /** Three owners: the writer's, the reader's, and one that both reach at once. */
   let writer = "";
   let reader = "";
@@ -57,7 +57,7 @@ export function staleRead(ui) {
         await cluster.hold(ui.key);
         await ui.configure({ r: 1, w: 1 });
         await put(price(10), { via: writer });
-      }, (write) => [`The write waited for ${and(quorum(write))} only`, `By now it is on ${and(holders())}. While the network is fast, nobody notices the difference.`]),
+      }, (write) => [`The write waited for ${and(quorum(write))} only`, `By now it is on ${where()}. While the network is fast, nobody notices the difference.`]),
 
       step(() => `Slow the links to ${reader}`, async () => {
         await ui.slow(reader, cluster.ids.filter((id) => id !== reader && id !== between), DELAY * 1000);

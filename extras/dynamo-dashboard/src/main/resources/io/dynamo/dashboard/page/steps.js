@@ -35,14 +35,17 @@ export function createSteps(ui) {
   const held = (id) => cluster.holdings(ui.key)[id]?.own ?? [];
   const isCurrent = (id) => heads().every((head) => held(id).some(({ dot }) => dot === head.dot));
 
+  /** The owners that run, and hold all the newest versions. */
+  const holders = () => cluster.primaries(ui.key).filter((id) => cluster.isUp(id) && held(id).length && isCurrent(id));
+
   return {
     heads,
     held,
     isCurrent,
     /** The node at this place of the key's preference list. */
     at: (i) => cluster.listOf(ui.key)[i],
-    /** The owners that run, and hold all the newest versions. */
-    holders: () => cluster.primaries(ui.key).filter((id) => cluster.isUp(id) && held(id).length && isCurrent(id)),
+    holders,
+    where: () => and(holders()) || "no running owner",
     /** Which fallback keeps a write for which owner, by its trace. A hint also names owners that were only slow; they do not count. */
     kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost)
       .map(({ to, hint }) => ({ holder: to, target: and(hint.split(", ").filter((id) => !cluster.reaches(to, id))) })).find(({ target }) => target),

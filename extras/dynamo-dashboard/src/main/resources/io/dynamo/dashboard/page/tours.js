@@ -24,7 +24,7 @@ function follows({ cluster, key }, write, how) {
 /** @returns {Tour} */
 function failure(ui) {
   const { cluster } = ui;
-  const { at, holders, isCurrent, kept, put, step } = createSteps(ui);
+  const { at, holders, isCurrent, kept, put, step, where } = createSteps(ui);
   let victim = "";
   let hint;
   return {
@@ -37,7 +37,7 @@ function failure(ui) {
     lacks: needs(cluster, 3),
     steps: [
       step(() => "Put cart_42", async () => { victim = at(0); await put(item("laptop")); }, (write) => [`${who(holders(), "keeps", "keep")} cart_42`,
-        `They lead its *preference list*. ${write.coordinator}, the *coordinator*, answered when ${write.config.w} had the write.`]),
+        `A key’s owners lead its *preference list*. ${write.coordinator}, the *coordinator*, answered when ${write.config.w} had the write.`]),
 
       step(() => `Kill ${victim}`, () => ui.kill(victim), () => {
         const { w } = cluster.config;
@@ -49,7 +49,7 @@ function failure(ui) {
 
       step(() => "Put again", async () => { hint = kept(await put(item("mouse"))); }, (write) => (hint
         ? [`${hint.holder} stands in for ${hint.target}`, `A *sloppy quorum*: a node further along the ring takes the write. Its note “for ${hint.target}” is the *hint*.`]
-        : [`${nameOf(write)} is stored on ${and(holders())}`, "No node stands in for another."])),
+        : [`${nameOf(write)} is stored on ${where()}`, "No node stands in for another."])),
 
       step(() => `Revive ${victim}`, async () => { await ui.revive(victim); await ui.until(() => isCurrent(victim), 3); }, () => {
         if (!cluster.isUp(victim)) return [`${victim} is not back`, "The log says why."];
@@ -87,7 +87,7 @@ function twoVersions(ui) {
 
       step(() => "Second person writes", () => put(list("photo", "title", "filter"), { after, via: at(2) }), (write) =>
         [`${follows(ui, write, "continues from")} as well`,
-          heads().length > 1 ? `It adds a filter. ${names(heads())} have not seen each other, so the store keeps them as *siblings*.` : `Only ${names(heads())} is left.`], "panel"),
+          heads().length > 1 ? `It adds a filter. ${names(heads())} have not seen each other, so the store keeps them as *siblings*.` : heads().length ? `Only ${names(heads())} is left.` : "The key is deleted."], "panel"),
 
       step(() => "Try last write wins", async () => {
         await choose("last");
@@ -95,7 +95,7 @@ function twoVersions(ui) {
         dropped = additions(heads().map(({ value }) => value).join()).filter((thing) => !left.includes(thing));
       }, () => (dropped.length
         ? [`Last write wins would lose ${and(dropped)}`, "It keeps the sibling with the latest timestamp. The other writer was told “stored” as well."]
-        : ["Last write wins would lose neither addition", "The newest version has all that is left of them."]), "panel"),
+        : ["Last write wins would lose neither addition", "Reset starts the story again."]), "panel"),
 
       step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"),
         `The merge keeps ${and(additions(write.version?.value)) || "what they had"}. Only the application knows how: *semantic reconciliation*.`], "panel"),
@@ -106,7 +106,7 @@ function twoVersions(ui) {
 /** @returns {Tour} */
 function splitCart(ui) {
   const { cluster } = ui;
-  const { at, heads, holders, isCurrent, kept, merge, put, step } = createSteps(ui);
+  const { at, heads, isCurrent, kept, merge, put, step, where } = createSteps(ui);
   let after = [];
   let side = [];
   let other = "";
@@ -122,19 +122,19 @@ function splitCart(ui) {
     lacks: needs(cluster, 4),
     steps: [
       step(() => "Put the cart", async () => { [side, other] = [[at(0), at(3)], at(1)]; after = [nameOf(await put(list("book")))]; }, () =>
-        [`The cart is on ${and(holders())}`, "Next, the links between two halves of the cluster are cut."]),
+        [`The cart is on ${where()}`, "Next, the links between two halves of the cluster are cut."]),
 
       step(() => "Split the network", async () => { await ui.split(side); haveNoticed = await ui.believes(side, (state) => state !== "up"); }, () =>
         (!cluster.isSplit(side)
           ? ["The network is not split", "The log says why."]
-          : [`${and(side)} cannot reach the others`, haveNoticed ? "Each half believes that the other one is down." : "Not all of them have noticed yet."])),
+          : [`${and(side)} cannot reach the others`, haveNoticed ? "Each half believes that the other one is down." : "Some nodes still believe that the other half is up."])),
 
       step(() => "Add on both sides", async () => {
         await put(list("book", "lamp"), { after, via: side[0] });
         await put(list("book", "pen"), { after, via: other });
       }, (...writes) => {
         const fallbacks = [...new Set(writes.flatMap((write) => kept(write)?.holder ?? []))];
-        return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "stands", "stand")} in for owners that are out of reach: a *sloppy quorum*.` : "Each found enough owners."];
+        return ["Both writes succeed", fallbacks.length ? `${who(fallbacks, "stands", "stand")} in for owners that are out of reach: a *sloppy quorum*.` : "No node stands in for another."];
       }),
 
       step(() => "Heal the network", async () => { await ui.heal(); await ui.until(() => !behind().length, 3); }, () => (behind().length
@@ -151,7 +151,7 @@ function splitCart(ui) {
 /** @returns {Tour} */
 function returningNode(ui) {
   const { cluster } = ui;
-  const { at, held, holders, isCurrent, kept, put, step } = createSteps(ui);
+  const { at, held, holders, isCurrent, kept, put, step, where } = createSteps(ui);
   let owner = "";
   let fallback = "";
   let repaired = 0;
@@ -177,7 +177,7 @@ function returningNode(ui) {
 
       step(() => "Put again", async () => { fallback = kept(await put(list("lamp", "bulb")))?.holder ?? fallback; }, (write) => (kept(write)
         ? [`${fallback} keeps ${nameOf(write)} for ${kept(write).target}`, `If ${fallback} lives until it can hand the write over, all is well. It will not.`]
-        : [`${nameOf(write)} is stored on ${and(holders())}`, `No node keeps it for ${owner}.`])),
+        : [`${nameOf(write)} is stored on ${where()}`, `No node keeps it for ${owner}.`])),
 
       step(() => `Kill ${fallback} as well`, () => ui.kill(fallback), () => [`${fallback} ${cluster.isUp(fallback) ? "still runs" : "is down"}`,
         `${who(holders(), "has", "have")} the new version. ${cluster.waitingFor()[owner] ? "A" : "No"} running node keeps a write for ${owner}.`]),
@@ -186,7 +186,7 @@ function returningNode(ui) {
         if (!cluster.isUp(owner)) return [`${owner} is not back`, "The log says why."];
         return isCurrent(owner)
           ? [`${owner} is back, and up to date`, `${holds()}.`]
-          : [`${owner} is back, with an old version`, `${holds()}. The owners’ *Merkle trees* differ; the story holds their comparison back.`];
+          : [`${owner} is back, with an old version`, `${holds()}. The owners’ *Merkle trees* differ; the story has asked them not to compare yet.`];
       }, "panel"),
 
       step(() => "Compare the trees", async () => { repaired = await ui.compare(); }, () => (ui.differs()
@@ -204,7 +204,7 @@ function detection(ui) {
   let lonely = "";
   let haveNoticed = false;
   const notice = async (check) => { haveNoticed = await ui.believes([lonely], check); };
-  const NOT_YET = ["Not all of them have noticed yet", "The table shows what each node believes."];
+  const TABLE = "The table shows what each node believes.";
   return {
     id: "detection",
     name: "Who is up?",
@@ -214,10 +214,10 @@ function detection(ui) {
     lacks: needs(cluster, 2),
     steps: [
       step(() => `Cut ${cluster.ids.at(-1)} off`, async () => { lonely = cluster.ids.at(-1); await ui.split([lonely]); await notice((state) => state !== "up"); }, () =>
-        (haveNoticed ? [`The others believe that ${lonely} is down`, `${lonely} believes the same of them. A *failure detector* cannot tell a dead node from a cut link.`] : NOT_YET), "panel"),
+        (haveNoticed ? [`The others believe that ${lonely} is down`, `${lonely} believes the same of them. A *failure detector* cannot tell a dead node from a cut link.`] : [`Not all links of ${lonely} seem dead`, TABLE]), "panel"),
 
       step(() => "Mend the links", async () => { await ui.heal(); await notice((state) => state === "up"); }, () =>
-        (haveNoticed ? ["They have found each other again", "No one had to tell them. Each asks again by itself, at longer and longer intervals."] : NOT_YET), "panel"),
+        (haveNoticed ? ["They have found each other again", "No one had to tell them. Each asks again by itself, at longer and longer intervals."] : [`Not all links of ${lonely} seem to work`, TABLE]), "panel"),
     ],
   };
 }
@@ -225,7 +225,7 @@ function detection(ui) {
 /** @returns {Tour} */
 function join(ui) {
   const { cluster } = ui;
-  const { holders, put, step } = createSteps(ui);
+  const { put, step, where } = createSteps(ui);
   let plan;
   let joined = "";
   const isMember = () => cluster.ids.includes(joined);
@@ -248,7 +248,7 @@ function join(ui) {
         : ["No node has joined", "The log says why."])),
 
       step(() => `Put through ${joined || "any node"}`, () => put(item("lamp"), { via: joined }), (write) =>
-        [`${write.entry} works like any other node`, `It knows the way to the owners of ${ui.key}. The write is on ${and(holders())}.`]),
+        [`${write.entry} works like any other node`, `Every node knows the way to a key’s owners. The write is on ${where()}.`]),
 
       step(() => `Remove ${joined || "it"}`, async () => { if (isMember()) await ui.remove(joined); }, () => (isMember()
         ? [`${joined} is still there`, "The log says why."]

@@ -12,7 +12,6 @@ import io.dynamo.dashboard.model.EventReceiver;
 import io.dynamo.dashboard.model.GossipNews;
 import io.dynamo.dashboard.model.HintTable;
 import io.dynamo.dashboard.model.Journal;
-import io.dynamo.dashboard.model.RoundTrips;
 import io.dynamo.dashboard.model.Traces;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -52,7 +51,7 @@ class ChaosTest {
             backend,
             journal,
             new EventReceiver.Parts(
-                    new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal), new RoundTrips()),
+                    new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal)),
             "data",
             new Can(true, true, true, true));
     private final Chaos chaos = new Chaos(backend, new FaultInjector(backend, watch, new EventLog(journal)));
