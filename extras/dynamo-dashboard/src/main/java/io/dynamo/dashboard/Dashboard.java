@@ -92,13 +92,12 @@ public final class Dashboard implements AutoCloseable {
     private final MerkleApi merkle;
     private final GossipApi gossip;
     private final WorkloadApi workload;
-    
 
     public Dashboard(ClusterBackend backend, ShownStore<?> store, Can can) {
         EventLog log = new EventLog(journal);
         KeyHistories histories = new KeyHistories(journal, store::text);
-        EventReceiver.Parts parts = new EventReceiver.Parts(
-                new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
+        EventReceiver.Parts parts =
+                new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
         this.backend = backend;
         this.can = can;
         this.watch = new ClusterWatch(backend, journal, parts, store.name(), can);
@@ -106,7 +105,7 @@ public final class Dashboard implements AutoCloseable {
         this.injector = new FaultInjector(backend, watch, log);
         this.faults = new FaultsApi(backend, watch, log, ring, injector);
         this.members = new MembersApi(backend, watch, log, ring);
-        this.insight = new InsightApi(watch, journal, log, histories, parts);
+        this.insight = new InsightApi(watch, log, histories, parts);
         this.merkle = new MerkleApi(backend, histories, parts.comparisons(), ring, log, store.name());
         this.gossip = new GossipApi(backend, watch, log, ring, store.name());
         watch.whenMoved(() -> histories.ownersChanged(keys -> backend.anyNode().places(keys)));

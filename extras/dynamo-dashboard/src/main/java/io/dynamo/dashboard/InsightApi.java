@@ -1,6 +1,5 @@
 package io.dynamo.dashboard;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.ClusterState;
@@ -8,7 +7,6 @@ import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventReceiver;
 import io.dynamo.dashboard.model.GossipNews;
-import io.dynamo.dashboard.model.Journal;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.javalin.http.Context;
@@ -23,26 +21,17 @@ final class InsightApi {
     private static final int LINES_MAX = 10_000;
     private static final int TALKS_MAX = 200;
 
-    /**
-     * The cluster's state.
-     *
-     * @param event the number of the newest event, from which {@code /api/stream?after=…} continues
-     */
-    private record Cluster(@JsonUnwrapped ClusterState state, long event) {}
-
     private record Gossip(Map<String, Map<String, ClusterState.Belief>> beliefs, List<GossipNews.Talk> talks) {}
 
     private record Events(List<EventLog.Line> events) {}
 
     private final ClusterWatch watch;
-    private final Journal journal;
     private final EventLog log;
     private final KeyHistories histories;
     private final EventReceiver.Parts parts;
 
-    InsightApi(ClusterWatch watch, Journal journal, EventLog log, KeyHistories histories, EventReceiver.Parts parts) {
+    InsightApi(ClusterWatch watch, EventLog log, KeyHistories histories, EventReceiver.Parts parts) {
         this.watch = watch;
-        this.journal = journal;
         this.log = log;
         this.histories = histories;
         this.parts = parts;
@@ -50,8 +39,7 @@ final class InsightApi {
 
     /** {@code GET /api/cluster}. */
     Object cluster(Context ctx) {
-        long event = journal.last();
-        return new Cluster(watch.state(), event);
+        return watch.publish();
     }
 
     /** {@code GET /api/versions/{key}}. */

@@ -1,11 +1,11 @@
 package io.dynamo.examples.dashboard;
 
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
-import java.util.Comparator;
 import com.microsoft.playwright.Page;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /** Uses whatever controls the page offers, so that a new control is tried without a change here. */
 final class RandomUser {
@@ -40,7 +40,10 @@ final class RandomUser {
             List<?> kinds = (List<?>) page.evaluate("user.kinds()");
             Comparator<String> byLot = Comparator.comparingDouble(
                     kind -> Math.pow(random(action, kind).nextDouble(), 1.0 / WEIGHTS.getOrDefault(kind, 1)));
-            for (String kind : kinds.stream().map(String.class::cast).sorted(byLot.reversed()).toList()) {
+            for (String kind : kinds.stream()
+                    .map(String.class::cast)
+                    .sorted(byLot.reversed())
+                    .toList()) {
                 RandomGenerator random = random(action, kind).split();
                 if (page.evaluate("([kind, share]) => user.find(kind, share)", List.of(kind, random.nextDouble()))
                         instanceof Map<?, ?> control) {
@@ -56,9 +59,8 @@ final class RandomUser {
         return new SplittableRandom(new SplittableRandom(seed << 32 | action).nextLong() + kind.hashCode());
     }
 
-
     private String use(String kind, Map<?, ?> control, RandomGenerator random) {
- String type = (String) control.get("type");
+        String type = (String) control.get("type");
         if (type.equals("select")) {
             return (String) page.evaluate("share => user.choose(share)", random.nextDouble());
         }
@@ -67,11 +69,10 @@ final class RandomUser {
             return (String) control.get("label");
         }
         List<String> texts = kind.equals("key") ? KEYS : VALUES;
-String text = texts.get(random.nextInt(texts.size()));
+        String text = texts.get(random.nextInt(texts.size()));
         page.keyboard().press("Control+A");
         page.keyboard().insertText(text);
         page.keyboard().press("Tab");
         return text;
     }
-
 }

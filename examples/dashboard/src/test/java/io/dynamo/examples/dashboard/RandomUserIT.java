@@ -1,22 +1,28 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.testkit.Tier;
-import java.time.ZoneOffset;
-import java.time.LocalDate;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.testkit.Tier;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. In the deep tier
@@ -27,13 +33,30 @@ import org.junit.jupiter.api.Timeout;
 @Tag("nightly")
 class RandomUserIT extends PageFixture {
     private static final int ACTIONS = Integer.getInteger("actions", 500);
-    private static final long SEED = Long.getLong("seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
+    private static final long SEED = Long.getLong(
+            "seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(5_000, 150));
+    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(2_000, 150));
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
+
+    /** The errors of the server and its nodes; a node that has stopped is not always seen on the page. */
+    private final ListAppender<ILoggingEvent> errors = new ListAppender<>();
+
+    private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+
+    @BeforeEach
+    void listen() {
+        errors.start();
+        root.addAppender(errors);
+    }
+
+    @AfterEach
+    void stopListening() {
+        root.detachAppender(errors);
+    }
 
     @Test
     @Timeout(900)
@@ -58,6 +81,7 @@ class RandomUserIT extends PageFixture {
                 System.out.println(action + ": " + wrong);
             }
             System.out.println(page.evaluate("user.checked") + " claims checked");
+            assertThat(List.copyOf(errors.list)).as("logged errors").isEmpty();
             assertThat(problems).isEmpty();
 
             ApiClient api = new ApiClient(server.port());

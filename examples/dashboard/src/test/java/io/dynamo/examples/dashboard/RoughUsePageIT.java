@@ -3,12 +3,15 @@ package io.dynamo.examples.dashboard;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -202,6 +205,29 @@ class RoughUsePageIT extends PageFixture {
 
             assertThat(page.locator("#panel .log li")).hasCount(1);
             assertThat(page.locator("#so-far")).isHidden();
+        }
+    }
+
+    @Test
+    void stateInAnAnswer_overtakenByTheStream_isNotShown() {
+        ApiClient api = new ApiClient(server.port());
+        try (BrowserContext context = window(1280, 800)) {
+            Page page = open(context);
+            List<Runnable> held = new ArrayList<>();
+            page.route("**/api/cluster", route -> {
+                APIResponse old = route.fetch();
+                held.add(() -> route.fulfill(new Route.FulfillOptions().setResponse(old)));
+            });
+            page.getByLabel("Kill A").click();
+            page.waitForCondition(() -> !held.isEmpty());
+            api.post("/api/nodes/B/kill", "");
+            assertThat(page.locator("#health")).hasText("A and B are down");
+
+            held.get(0).run();
+
+            assertThat(page.locator("#said h2")).hasText("A is down");
+            assertThat(page.evaluate("document.querySelector('#health').textContent"))
+                    .isEqualTo("A and B are down");
         }
     }
 }

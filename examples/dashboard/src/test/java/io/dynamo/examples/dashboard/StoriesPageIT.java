@@ -170,7 +170,7 @@ class StoriesPageIT extends PageFixture {
             next(page);
             assertThat(page.locator("#caption p")).containsText("got it by read repair");
             next(page);
-            assertThat(page.locator("#caption p")).containsText("With R + W > N they overlap");
+            assertThat(page.locator("#caption p")).containsText("quorums of owners overlap");
         }
         assertThat(faults).isEmpty();
     }

@@ -69,7 +69,7 @@ class TruthfulPageIT extends PageFixture {
             assertThat(page.locator("#consequence"))
                     .hasText("No running node has v1. 3 of the key’s 3 owners are down.");
             page.click("#tab-quorum");
-            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("can be old");
+            assertThat(page.locator("#panel .setting[aria-pressed=true]")).hasText("new once healed");
 
             page.click("#get");
             assertThat(page.locator("#said h2")).hasText("The read found nothing, and missed v1");

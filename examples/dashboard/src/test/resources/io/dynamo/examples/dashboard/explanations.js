@@ -4,7 +4,7 @@
     // Stories, in their order.
     "Machines fail", "No write may be lost with them", "Write a key, kill a node", "A key’s owners lead", "Which nodes will take the next one", "A sloppy quorum:",
     "Two people change the same thing", "Who wins", "This is Figure 3", "Its vector clock records", "No clock on the wall", "It keeps the sibling with the latest",
-    "The other writer was told", "Only the application knows how",
+    "The other writer was told", "The application decides",
     "The network breaks in two", "Two shoppers add", "Next, the links", "This is why Amazon built it", "It has the items of the versions that were merged",
     "The fewer nodes a request waits for", "What does that cost", "One person changes a price", "While the network is fast", "With R = W = 1 that is luck",
     "What if the node that keeps a hint", "Then no node remembers", "How do you find one old key", "If . lives until", "It will not$", "Nodes do this all the time",
@@ -18,12 +18,12 @@
     "The log says why", "The table shows", "Reset starts the story again",
 
     // Beside the ring.
-    "A key’s place on the ring decides", "In slow motion$", "Keep writing in the background", "The nodes must agree on it", "They wait a few seconds for writes",
+    "The next N nodes clockwise", "In slow motion$", "Keep writing in the background", "The nodes must agree on it", "They wait a few seconds for writes",
     "Owners can compare only while", "They lie in the same partition", "Each second, each node",
 
     // The panels.
     "The first put makes v1", "That will make a second branch", "Each version also remembers", "To make a conflict", "A dot (only )?numbers a write", "With a dot of its own",
-    "The siblings side by side", "Every field and item", "of numbers, the largest",
+    "The siblings side by side", "All fields and items", "the largest number",
     "They are handed over as soon as", "When a node is down, a fallback", "Kill one, and put",
     "Whole ring: asking the nodes", "The next comparison of their trees", "Comparing one hash is enough",
     "News$", "What each node .row. believes", "To measure a setting",

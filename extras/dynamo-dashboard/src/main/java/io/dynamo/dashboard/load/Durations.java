@@ -19,6 +19,8 @@ final class Durations {
     Latency latency() {
         long[] sorted = Arrays.copyOf(micros, (int) Math.min(count, KEPT));
         Arrays.sort(sorted);
-        return count == 0 ? new Latency(0, 0) : new Latency(sorted[sorted.length / 2], sorted[sorted.length * 99 / 100]);
+        return count == 0
+                ? new Latency(0, 0)
+                : new Latency(sorted[sorted.length / 2], sorted[sorted.length * 99 / 100]);
     }
 }

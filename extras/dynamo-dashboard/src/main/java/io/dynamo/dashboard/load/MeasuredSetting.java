@@ -1,7 +1,7 @@
 package io.dynamo.dashboard.load;
 
-import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.load.Durations.Latency;
+import io.dynamo.dashboard.model.ClusterState.Config;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -28,7 +28,6 @@ final class MeasuredSetting {
     MeasuredSetting(Config config) {
         this.config = config;
     }
-
 
     synchronized void wrote(long nanos) {
         writeMicros.add(TimeUnit.NANOSECONDS.toMicros(nanos));

@@ -1,6 +1,5 @@
 package io.dynamo.dashboard.load;
 
-import java.util.Map;
 import io.dynamo.api.Context;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
@@ -13,6 +12,7 @@ import java.time.Clock;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

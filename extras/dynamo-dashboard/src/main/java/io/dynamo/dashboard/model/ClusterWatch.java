@@ -1,5 +1,6 @@
 package io.dynamo.dashboard.model;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Phase;
@@ -199,8 +200,15 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Publishes the state at once if it has changed. */
-    public synchronized void publish() {
+    /**
+     * A state that the pages have been sent.
+     *
+     * @param event the number of the newest event at that time; newer states have higher numbers
+     */
+    public record Published(@JsonUnwrapped ClusterState state, long event) {}
+
+    /** Publishes the state at once if it has changed, and returns it. */
+    public synchronized Published publish() {
         ClusterState state = state();
         last.map(Layout::members)
                 .filter(now -> now.phase() == Phase.STABLE && now.number() != settled)
@@ -215,6 +223,7 @@ public final class ClusterWatch implements AutoCloseable {
             publishedMillis = clock.millis();
             journal.append("cluster", state);
         }
+        return new Published(state, journal.last());
     }
 
     public synchronized ClusterState state() {

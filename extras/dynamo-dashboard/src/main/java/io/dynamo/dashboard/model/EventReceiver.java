@@ -43,12 +43,10 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         this.hints = parts.hints();
         this.comparisons = parts.comparisons();
         this.gossip = parts.gossip();
-        
     }
 
     /** The tables that the events fill. */
-    public record Parts(
-            Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip) {}
+    public record Parts(Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip) {}
 
     @Override
     public void accept(NodeEvent event) {

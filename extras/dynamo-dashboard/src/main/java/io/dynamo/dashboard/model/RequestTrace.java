@@ -84,7 +84,7 @@ public record RequestTrace(
             boolean ok,
             boolean late,
             long micros,
-            
+
             @Nullable String hintFor) {}
 
     static RequestTrace of(long id, NodeEvent.RequestDone done, List<Message> messages) {
@@ -144,7 +144,6 @@ public record RequestTrace(
                             !back.what().equals(name(What.REFUSED)),
                             false,
                             back.at() + back.took(),
-                            
                             hintFor))
                     .orElseGet(() -> new Replica(
                             sent.to(),

@@ -47,6 +47,8 @@ export class Cluster {
   constructor() {
     this.listeners = new Set();
     onAction = (call) => this.emit({ type: "action", call });
+    this.stateEvent = 0;
+    this.settling = Promise.resolve();
     this.ids = [];
     this.nodes = new Map();
     this.owners = [];
@@ -93,7 +95,7 @@ export class Cluster {
     this.isListing = true;
     const listed = this.allKeys().then((keys) => { this.takeKeys(keys); this.isListing = false; this.emit({ type: "change" }); });
     const [state, log, workload] = await Promise.all([ask("GET", "cluster"), ask("GET", `events?limit=${LINES_MAX}`), ask("GET", "workload")]);
-    this.take(state);
+    this.take(state, state.event);
     this.last = state.event;
     await this.settle();
     await Promise.race([listed, new Promise((done) => setTimeout(done, RETRY))]);
@@ -158,8 +160,8 @@ export class Cluster {
   /** Seconds without a word from the server. */
   get silence() { return Math.floor((performance.now() - (this.heard ?? performance.now())) / 1000); }
 
-  receive({ type, data }) {
-    if (type === "cluster") this.take(data);
+  receive({ number, type, data }) {
+    if (type === "cluster") this.take(data, number);
     if (type === "key") this.takeKey(data);
     if (type === "history") this.takeHistory(data);
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
@@ -171,7 +173,10 @@ export class Cluster {
     if (type === "trace") this.foreign(data);
   }
 
-  take(state) {
+  /** A state comes in answers and in the stream, and either may overtake the other. */
+  take(state, event) {
+    if (event < this.stateEvent) return;
+    this.stateEvent = event;
     this.ids = state.nodes.map(({ id }) => id);
     this.nodes = new Map(state.nodes.map((node) => [node.id, node]));
     this.config = state.config;
@@ -185,11 +190,14 @@ export class Cluster {
   }
 
   /** Each step of a change of members may give partitions and keys other owners. */
-  async settle() {
+  settle() {
     this.settled = this.members.number;
-    const { owners, next } = await ask("GET", "ring");
-    await Promise.all([...this.places.keys()].map((key) => this.locate(key)));
-    Object.assign(this, { owners, next });
+    const read = async () => {
+      const { owners, next } = await ask("GET", "ring");
+      await Promise.all([...this.places.keys()].map((key) => this.locate(key)));
+      Object.assign(this, { owners, next });
+    };
+    return (this.settling = this.settling.then(read, read)); // in turn, so that the newest answer is the last
   }
 
   // --- keys
@@ -218,8 +226,10 @@ export class Cluster {
   async refresh(key) {
     for (const url of [`data/${path(key)}`, `versions/${path(key)}`]) {
       try {
+        const before = this.details.get(key);
         const answer = await this.own(ask("GET", url));
-        if (answer.versions) this.takeKey(answer);
+        const streamed = this.details.get(key) === before ? {} : this.details.get(key); // may be newer than the answer
+        if (answer.versions) this.takeKey({ ...answer, ...streamed });
       } catch (e) {
         if (!(e instanceof Refused)) throw e;
       }
@@ -415,7 +425,8 @@ export class Cluster {
 
   async change(method, path, body) {
     const answer = await ask(method, path, body);
-    this.take(await ask("GET", "cluster"));
+    const state = await ask("GET", "cluster");
+    this.take(state, state.event);
     this.emit({ type: "change" });
     return answer;
   }
@@ -434,9 +445,10 @@ export class Cluster {
   /** Writes in the background, or stops it. The page shows at once what was asked for. */
   async work(isOn, chaos) {
     const before = this.workload;
-    this.workload = { ...before, running: isOn, chaos };
+    const asked = (this.workload = { ...before, running: isOn, chaos });
     try {
-      this.workload = await ask(isOn ? "POST" : "DELETE", "workload", isOn ? { chaos } : undefined);
+      const answer = await ask(isOn ? "POST" : "DELETE", "workload", isOn ? { chaos } : undefined);
+      if (this.workload === asked) this.workload = answer; // unless the stream has overtaken it
     } catch (e) {
       this.workload = before;
       throw e;

@@ -22,7 +22,7 @@ function java({ method, path, body }, cluster) {
   if (subject === "data") {
     const store = given.node ? `cluster.node(${node(given.node)}).store("data", Codec.utf8(), Reconciler.siblings())` : "store";
     const context = given.context ? `Context.fromToken(${string(given.context)})` : "Context.none()";
-    const key = string(name.replace(/^~(?=~*\.\.?$)/, "")); // the tilde that lets a URL name the key ".."
+    const key = string(name);
     if (method === "GET") return `${store}.get(${key}).siblings();`;
     if (method === "PUT") return `${store}.put(${key}, ${string(JSON.stringify(given.value))}, ${context});`;
     return `${store}.delete(${key}, ${given.context ? context : `${store}.get(${key}).context()`});`;

@@ -70,7 +70,7 @@ const openKey = (key) => (page.opening = attempt(async () => {
 
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
-  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, "A key’s place on the ring decides that: the next N nodes clockwise lead its preference list.");
+  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, "The next N nodes clockwise from a key lead its preference list.");
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
@@ -80,7 +80,7 @@ function showLegend() {
   const sign = (look, text) => h("li", {}, h("span", { class: "sample" }, look), text);
   $("trace").replaceChildren(h("ul", { class: "legend" },
     sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
-    sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is down"),
+    sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is out of reach"),
     sign(h("span", { class: "chip old" }, "v1"), "an old copy: this node has missed something"),
     cluster.ids.some((id) => cluster.isElsewhere(id)) && sign(h("span", { class: "chip elsewhere" }, "elsewhere"), "a node in another process: what it holds is not seen here"),
     sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches in their owners’ colours; each dot is a key`)));

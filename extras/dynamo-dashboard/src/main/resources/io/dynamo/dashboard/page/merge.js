@@ -35,7 +35,7 @@ const STRATEGIES = {
   merge: {
     name: "Merge",
     value: (siblings) => JSON.stringify(join(siblings.map(({ value }) => JSON.parse(value)))),
-    words: () => "Every field and item; of numbers, the largest.",
+    words: () => "All fields and items; the largest number.",
   },
 };
 

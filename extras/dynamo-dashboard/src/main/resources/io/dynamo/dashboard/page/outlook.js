@@ -39,7 +39,9 @@ function unreadable(cluster, key) {
 }
 
 function doubtful(cluster, key, { n, r }) {
-  const waiting = Object.keys(cluster.waitingFor({ atDown: true }));
+  // A node that is down may still have a hint for an owner that has got this key's write in another way.
+  const isDue = (hint) => hint.key !== key || cluster.holdings(key)[hint.holder]?.hint;
+  const waiting = [...new Set([...Object.keys(cluster.waitingFor()), ...cluster.hints().filter((hint) => !cluster.isUp(hint.holder) && isDue(hint)).map(({ target }) => target)])];
   if (waiting.length) return `A read can miss what waits${waiting.length > 1 ? "" : ` for ${waiting[0]}`}.`;
   const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
   if (isBroken && cluster.ids.length > n) return "Stand-ins can miss the last write.";

@@ -15,7 +15,7 @@ export function consequence({ n, r, w }, workload, isSure) {
   const measured = workload.measured.find((one) => one.n === n && one.r === r && one.w === w && one.reads);
   return {
     // "Always" must not stand beside old reads that were measured during a fault.
-    label: isSure ? (measured?.stale ? "new now" : "always new") : measured?.stale ? `${percent(measured.stale / measured.reads)} % were old` : "can be old",
+    label: isSure ? (measured?.stale ? "new now" : "always new") : measured?.stale ? `${percent(measured.stale / measured.reads)} % were old` : r + w > n ? "new once healed" : "can be old",
     short: isSure ? (measured?.stale ? "Now a read finds the last write." : "A read always finds the last write.") : "A read can miss the last write.",
     also: measured ? `${missed(measured)} reads old, ${ms(measured.readMicros.median)} ms each.` : "",
     long: [

@@ -86,7 +86,7 @@ export function staleRead(ui) {
         const both = quorum(write).filter((id) => quorum(read).includes(id));
         const { n, r, w } = cluster.config;
         return both.length && r + w > n
-          ? [`The read found ${found(read)}: ${and(both)} took part in both`, `${waited(write, read)} With *R + W > N* they overlap, unless a fallback stands in.`]
+          ? [`The read found ${found(read)}: ${and(both)} took part in both`, `${waited(write, read)} With *R + W > N*, quorums of owners overlap.`]
           : [`The read found ${found(read)}`, waited(write, read)];
       }),
     ],

@@ -98,7 +98,7 @@ function twoVersions(ui) {
         : ["Last write wins would lose neither addition", "Reset starts the story again."]), "panel"),
 
       step(() => "Merge instead", merge, (write) => [follows(ui, write, "replaces"),
-        `The merge keeps ${and(additions(write.version?.value)) || "what they had"}. Only the application knows how: *semantic reconciliation*.`], "panel"),
+        `The merge keeps ${and(additions(write.version?.value)) || "what they had"}. The application decides: *semantic reconciliation*.`], "panel"),
     ],
   };
 }

@@ -56,7 +56,7 @@ function picture({ a, b, key, keys, levels, label }, width) {
   const side = (width - gap) / 2;
   const { end, shown } = leaves(keys, key);
   const rows = shown.length ? [...levels, shown] : levels;
-  const y = rows.map((_, depth) => 30 + depth * 48);
+  const y = rows.map((_, depth) => 24 + depth * 42);
   const isDifferent = differ(levels[0][0]);
   const bottom = y.at(-1) + 44;
   const half = (id, left, which) => {

@@ -50,8 +50,7 @@ class ChaosTest {
     private final ClusterWatch watch = new ClusterWatch(
             backend,
             journal,
-            new EventReceiver.Parts(
-                    new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal)),
+            new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal)),
             "data",
             new Can(true, true, true, true));
     private final Chaos chaos = new Chaos(backend, new FaultInjector(backend, watch, new EventLog(journal)));
