@@ -37,7 +37,7 @@ class RandomUserIT extends PageFixture {
             "seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(2_000, 150));
+    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(5_000, 150));
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);

@@ -218,6 +218,23 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
+    void reset_whileAStepWaitsForADeadNode_startsOver() {
+        try (DashboardServer own = fiveNodes();
+                BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
+            Page page = open(context, own);
+            play(page, "join", 1);
+            page.getByLabel("Kill B").click();
+            page.click("#next");
+            assertThat(page.locator("#health")).containsText("waits for B");
+
+            page.click("#reset");
+
+            assertAt(page, 0, "All 5 nodes are up");
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
     void secondStory_lastWriteWins_losesWhatTheMergeKeeps() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);

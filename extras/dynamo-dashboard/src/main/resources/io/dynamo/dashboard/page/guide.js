@@ -100,11 +100,18 @@ export function createGuide(ui, tours) {
     }
   }
 
+  /** Lets the step that is under way end soon: it may be waiting for a node that the reader has killed. */
+  function abandon() {
+    ui.isAbandoned = true;
+    if (cluster.isBroken) ui.attempt(() => cluster.heal());
+  }
+
   /** @param {Tour} tour @param {number} step @param {boolean} push whether Back returns to the place before */
   async function go(tour, step, push = true) {
     if (push) address.set({ story: at.tour.id, step: at.step });
     address.set({ story: tour.id, step }, { push });
     const isUnderWay = !!goal;
+    if (goal && (tour !== goal.tour || step <= goal.step)) abandon();
     goal = { tour, step };
     hurry(isUnderWay);
     ui.ring.stop(); // a replay may be paused
@@ -112,6 +119,7 @@ export function createGuide(ui, tours) {
     try {
       for (let wanted; wanted !== goal;) {
         wanted = goal;
+        ui.isAbandoned = false;
         // To choose a story changes nothing in the cluster; its first step does.
         if (wanted.step || wanted.tour === at.tour) await ui.attempt(() => approach(wanted));
         else choose(wanted.tour);

@@ -517,7 +517,9 @@ const ui = {
   slow: (id, from, delayMillis) => attempt(() => cluster.change("POST", "network", { from, to: id, delayMillis })),
   merge,
   attempt,
-  until,
+  /** Whether the reader has left the step that is under way. Then it waits for nothing. */
+  isAbandoned: false,
+  async until(check, seconds) { await until(() => check() || ui.isAbandoned, seconds); return check(); },
   /** Waits for the end of the replays; one may follow another. */
   async idle() { for (let playing; playing !== page.playing;) await (playing = page.playing); },
   /** Shows which button a person would press. */
@@ -549,7 +551,7 @@ const ui = {
   /** Waits until these nodes and the others have found out about each other. Returns whether they have. */
   believes(side, check) {
     const thinks = (id, other) => check(cluster.nodes.get(id)?.beliefs[other]?.state);
-    return until(() => cluster.ids.every((id) => side.includes(id) || side.every((other) => thinks(id, other) && thinks(other, id))), 20);
+    return ui.until(() => cluster.ids.every((id) => side.includes(id) || side.every((other) => thinks(id, other) && thinks(other, id))), 20);
   },
 };
 
