@@ -109,8 +109,8 @@ class OwnReconcilerTest {
             } else if (i % 10 == 9) {
                 cluster.mendLinks();
             }
-            // Sometimes the next wish comes before this one is done.
-            cluster.run(Duration.ofMillis(random.nextInt(300)));
+            // Half of the time, the next wish comes before this one is done.
+            cluster.run(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(300)));
         }
         cluster.heal();
         cluster.settle();
