@@ -12,7 +12,7 @@ const STORY = "versions";
 const SLOWER = 5;
 const READ_MILLIS = 2200; // how long each caption stands
 const folder = mkdtempSync(join(tmpdir(), "recording-"));
-const page = await openPage(url, { width: 1100, height: 780, slower: SLOWER });
+const page = await openPage(url, { width: 1280, height: 800, slower: SLOWER });
 
 const frames = [];
 let isOver = false;
