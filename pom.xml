@@ -25,6 +25,7 @@
     <module>extras/dynamo-testkit</module>
     <module>extras/dynamo-dashboard</module>
     <module>extras/dynamo-server</module>
+    <module>extras/dynamo-spring-boot-starter</module>
     <module>examples</module>
   </modules>
 

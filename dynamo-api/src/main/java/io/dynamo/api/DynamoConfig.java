@@ -68,9 +68,19 @@ public final class DynamoConfig {
      * @param value the value as it would be written in a file
      */
     public DynamoConfig with(String name, Object value) {
+        return with(name, value, "code");
+    }
+
+    /**
+     * Returns a copy of this configuration with one setting replaced, which was read from elsewhere.
+     *
+     * @param origin the place where it was set, for messages
+     */
+    public DynamoConfig with(String name, Object value, String origin) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(value, "value");
-        return overlay(Map.of(name, String.valueOf(value)), "code");
+        Objects.requireNonNull(origin, "origin");
+        return overlay(Map.of(name, String.valueOf(value)), origin);
     }
 
     /**

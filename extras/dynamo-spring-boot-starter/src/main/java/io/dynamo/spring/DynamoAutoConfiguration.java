@@ -1,0 +1,72 @@
+package io.dynamo.spring;
+
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.core.embedded.NodeMetrics;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/** Provides a {@link Dynamo} bean with health and metrics: a client if {@code dynamo.client.*} is set, else a node. */
+@AutoConfiguration
+public final class DynamoAutoConfiguration {
+    DynamoAutoConfiguration() {}
+
+    /**
+     * Spring closes the bean after the web server has drained, and after the beans that use it. It is never lazy,
+     * because other members need this node whether or not the application does.
+     */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean
+    Dynamo dynamo(Environment environment) {
+        DynamoProperties properties = new DynamoProperties(environment);
+        return properties.isClient() ? DynamoClient.connect(properties.config()) : DynamoNode.open(properties.config());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    static class HealthConfiguration {
+        /** Up means serving. No node is ready while a member is down, so that would take all instances out at once. */
+        @Bean
+        @ConditionalOnEnabledHealthIndicator("dynamo")
+        @ConditionalOnMissingBean(name = "dynamoHealthIndicator")
+        HealthIndicator dynamoHealthIndicator(Dynamo dynamo) {
+            return () -> {
+                var health = dynamo.health();
+                return Health.status(health.serving() ? Status.UP : Status.DOWN)
+                        .withDetail("node", health.node())
+                        .withDetail("ready", health.ready())
+                        .withDetail("missing", health.missing())
+                        .withDetail("problem", health.problem())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class MetricsConfiguration {
+        /** The requests of a client are counted by the nodes that serve them. */
+        @Bean
+        MeterBinder dynamoMetrics(Dynamo dynamo) {
+            if (dynamo instanceof DynamoNode node) {
+                return new NodeMetrics(node);
+            }
+            return registry -> Gauge.builder(
+                            "dynamo.serving", () -> dynamo.health().serving() ? 1 : 0)
+                    .register(registry);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.dynamo.spring;
+
+import io.dynamo.api.ConfigException;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoConfig.Setting;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Collects Spring's properties under {@code dynamo} as settings of the library, each with the place where it was set. The
+ * library checks names and values.
+ */
+final class DynamoProperties {
+    private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("dynamo");
+    private static final String SEEDS = "cluster.seeds";
+
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
+
+    /** Takes each setting from the first source that has it. A list counts as one setting, as it does in Spring. */
+    DynamoProperties(Environment environment) {
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource iterable) {
+                propertiesOf(iterable)
+                        .forEach((name, elements) ->
+                                settings.computeIfAbsent(name, absent -> setting(elements, environment)));
+            }
+        }
+    }
+
+    /** Returns whether the properties describe a client, not a node. */
+    boolean isClient() {
+        return settings.keySet().stream().anyMatch(name -> name.startsWith("client."));
+    }
+
+    /**
+     * Returns the configuration of the node or client.
+     *
+     * @throws ConfigException if a member of a cluster has no id of its own
+     */
+    DynamoConfig config() {
+        DynamoConfig config = DynamoConfig.empty();
+        for (Map.Entry<String, Setting> entry : settings.entrySet()) {
+            Setting setting = entry.getValue();
+            config = entry.getKey().equals(SEEDS)
+                    ? withSeeds(config, setting)
+                    : config.with(entry.getKey(), setting.text(), setting.origin());
+        }
+        return config;
+    }
+
+    private DynamoConfig withSeeds(DynamoConfig config, Setting setting) {
+        String[] seeds = StringUtils.tokenizeToStringArray(setting.text(), ",");
+        // The library would take the machine's name. Every deployment of pods would then leave dead members behind.
+        if (seeds.length > 0 && !isClient() && !settings.containsKey("node.id")) {
+            throw new ConfigException(List.of("node.id (not set; " + SEEDS + " is given at " + setting.origin()
+                    + "); allowed: an id that this instance keeps across deployments. Instances without one"
+                    + " set client.seeds instead"));
+        }
+        for (int i = 0; i < seeds.length; i++) {
+            config = config.with(SEEDS + "." + i, seeds[i], setting.origin());
+        }
+        return config;
+    }
+
+    /** Returns the properties of one source by the name of their setting; a list has several. */
+    private static Map<String, List<ConfigurationProperty>> propertiesOf(IterableConfigurationPropertySource source) {
+        Map<String, List<ConfigurationProperty>> found = new LinkedHashMap<>();
+        source.stream().filter(ROOT::isAncestorOf).sorted().forEach(property -> {
+            String name = settingName(property.isLastElementIndexed() ? property.getParent() : property);
+            ConfigurationProperty value = source.getConfigurationProperty(property);
+            if (value != null && (!isShared(source) || SettingNames.isInKnownSection(name))) {
+                found.computeIfAbsent(name, absent -> new ArrayList<>()).add(value);
+            }
+        });
+        return found;
+    }
+
+    private static String settingName(ConfigurationPropertyName property) {
+        return SettingNames.canonical(IntStream.range(1, property.getNumberOfElements())
+                .mapToObj(i -> property.getElement(i, Form.ORIGINAL))
+                .collect(Collectors.joining(".")));
+    }
+
+    /** Returns whether other programs write to a source too. Kubernetes sets {@code DYNAMO_PORT} for a service "dynamo". */
+    private static boolean isShared(ConfigurationPropertySource source) {
+        return source.getUnderlyingSource() instanceof PropertySource<?> named
+                && (named.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
+                        || named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
+    }
+
+    private static Setting setting(List<ConfigurationProperty> elements, Environment environment) {
+        String text = elements.stream()
+                .map(ConfigurationProperty::getValue)
+                // YAML reads "off" as false. The library takes "off" wherever it takes "false".
+                .map(value -> value.equals(false) ? "off" : value.toString())
+                .map(environment::resolveRequiredPlaceholders)
+                .collect(Collectors.joining(","));
+        return new Setting(text, String.valueOf(elements.get(0).getOrigin()));
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Connects the library to Spring Boot: a {@link io.dynamo.api.Dynamo} bean from the properties under {@code dynamo}, its
+ * health and its metrics. See {@code docs/spring.md}.
+ *
+ * <p>Depends on the api, the client, the metrics of core, and Spring. Thread: those of the application.
+ */
+@NullMarked
+package io.dynamo.spring;
+
+import org.jspecify.annotations.NullMarked;

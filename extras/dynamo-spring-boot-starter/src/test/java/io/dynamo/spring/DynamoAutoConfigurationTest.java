@@ -1,0 +1,122 @@
+package io.dynamo.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.testkit.FreePorts;
+import io.dynamo.testkit.sim.SimulatedCluster;
+import io.dynamo.testkit.sim.SimulationProfile;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+
+class DynamoAutoConfigurationTest {
+    private final ApplicationContextRunner application =
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(DynamoAutoConfiguration.class));
+
+    @Test
+    void noProperties_giveOneNode_withMetrics_thatClosesWithTheApplication() {
+        application.run(context -> {
+            Store<String> names = names(context.getBean(DynamoNode.class));
+            names.put("alice", "Alice");
+
+            assertThat(meters(context)
+                            .get("dynamo.writes")
+                            .tag("node", "a")
+                            .functionTimer()
+                            .count())
+                    .isOne();
+            context.close();
+            assertThatThrownBy(() -> names.get("alice")).isInstanceOf(UnavailableException.class);
+        });
+    }
+
+    /** The build gives this module the versions of gRPC and protobuf that Spring Boot manages. */
+    @Test
+    void client_ofANodeOverGrpc_isUpUntilTheNodeStops() {
+        int port = FreePorts.inARow(1);
+        application
+                .withPropertyValues("dynamo.transport.type=grpc", "dynamo.transport.grpc.port=" + port)
+                .run(node -> application
+                        .withPropertyValues("dynamo.client.seeds[0]=127.0.0.1:" + port)
+                        .run(client -> {
+                            names(client.getBean(DynamoClient.class)).put("alice", "Alice");
+                            assertThat(names(node.getBean(DynamoNode.class))
+                                            .get("alice")
+                                            .value())
+                                    .contains("Alice");
+                            assertThat(status(client)).isEqualTo(Status.UP);
+                            assertThat(meters(client)
+                                            .get("dynamo.serving")
+                                            .gauge()
+                                            .value())
+                                    .isOne();
+
+                            node.close();
+
+                            assertThat(status(client)).isEqualTo(Status.DOWN);
+                        }));
+    }
+
+    @Test
+    void health_ofTheApplicationsOwnNode_isUpWithOneMemberDown_andDownWithoutAQuorum() {
+        SimulatedCluster cluster = new SimulatedCluster(1, SimulationProfile.calm());
+        cluster.run(Duration.ofSeconds(5));
+        application
+                .withBean(Dynamo.class, () -> cluster.node("a"), bean -> bean.setDestroyMethodName(""))
+                .run(context -> {
+                    assertThat(context).hasSingleBean(Dynamo.class);
+
+                    cluster.crash("b");
+                    cluster.run(Duration.ofSeconds(10));
+                    assertThat(status(context)).isEqualTo(Status.UP);
+                    assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+                            .containsEntry("ready", false)
+                            .containsEntry("missing", List.of("b"));
+
+                    cluster.isolate("a");
+                    cluster.run(Duration.ofSeconds(10));
+                    assertThat(status(context)).isEqualTo(Status.DOWN);
+                });
+    }
+
+    @Test
+    void application_withoutActuatorOrMicrometer_starts() {
+        application
+                .withClassLoader(new FilteredClassLoader("io.micrometer", "org.springframework.boot.health"))
+                .run(context -> assertThat(context)
+                        .hasSingleBean(Dynamo.class)
+                        .doesNotHaveBean("dynamoMetrics")
+                        .doesNotHaveBean("dynamoHealthIndicator"));
+    }
+
+    private static Store<String> names(Dynamo dynamo) {
+        return dynamo.store("names", Codec.utf8(), Reconciler.lastWriteWins());
+    }
+
+    private static Status status(ApplicationContext context) {
+        return context.getBean(HealthIndicator.class).health().getStatus();
+    }
+
+    private static MeterRegistry meters(ApplicationContext context) {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        context.getBean(MeterBinder.class).bindTo(registry);
+        return registry;
+    }
+}

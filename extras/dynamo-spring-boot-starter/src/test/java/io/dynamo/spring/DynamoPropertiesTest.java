@@ -1,0 +1,133 @@
+package io.dynamo.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.dynamo.api.ConfigException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+class DynamoPropertiesTest {
+    private final ConfigurableEnvironment environment = new AbstractEnvironment() {};
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ready-timeout", "readyTimeout", "ready_timeout"})
+    void name_inAnyRelaxedForm_isTheLibrarysName(String spelling) throws IOException {
+        yaml("dynamo.cluster." + spelling + ": 3s");
+
+        assertThat(settings()).containsExactly(entry("cluster.ready-timeout", "3s"));
+    }
+
+    @Test
+    void storeName_keepsItsSpelling() throws IOException {
+        yaml("dynamo.stores.myCarts_2-b.expiresAfter: 1h");
+
+        assertThat(settings()).containsExactly(entry("stores.myCarts_2-b.expires-after", "1h"));
+    }
+
+    @Test
+    void variables_withOrWithoutUnderscoresForHyphens_overrideTheFile() throws IOException {
+        variables(Map.of(
+                "DYNAMO_ANTI_ENTROPY_INTERVAL", "5s",
+                "DYNAMO_WRITEID_RETENTION", "20s",
+                "DYNAMO_STORES_CARTS_FAN_OUT", "all"));
+        yaml("dynamo: {anti-entropy.interval: 1s, quorum.n: 5}");
+
+        assertThat(settings())
+                .containsOnly(
+                        entry("anti-entropy.interval", "5s"),
+                        entry("write-id.retention", "20s"),
+                        entry("stores.carts.fan-out", "all"),
+                        entry("quorum.n", "5"));
+    }
+
+    @Test
+    void variables_ofOtherPrograms_areIgnored_butTyposInASectionAreNot() {
+        variables(Map.of(
+                "DYNAMO_PORT", "tcp://10.0.0.1:7101", "DYNAMO_SERVICE_HOST", "10.0.0.1", "DYNAMO_CLIENT_SEED", "a:1"));
+
+        assertThat(settings()).containsOnlyKeys("client.seed");
+    }
+
+    @Test
+    void list_ofAnEarlierSource_replacesTheWholeList() throws IOException {
+        variables(Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"));
+        yaml("dynamo: {node.id: a, cluster.seeds: ['a:1', 'b:2', 'c:3']}");
+
+        assertThat(settings())
+                .containsOnly(entry("node.id", "a"), entry("cluster.seeds.0", "x:1"), entry("cluster.seeds.1", "y:2"));
+    }
+
+    @Test
+    void list_inVariables_keepsTheOrderOfItsIndexes() {
+        variables(Map.of(
+                "DYNAMO_CLIENT_SEEDS_10", "c:3", "DYNAMO_CLIENT_SEEDS_2_", "b:2", "DYNAMO_CLIENT_SEEDS_0", "a:1"));
+
+        assertThat(settings()).containsExactly(entry("client.seeds", "a:1,b:2,c:3"));
+    }
+
+    @Test
+    void off_whichYamlReadsAsFalse_staysOff() throws IOException {
+        yaml("dynamo.hints.max-age: off");
+
+        assertThat(settings()).containsExactly(entry("hints.max-age", "off"));
+    }
+
+    @Test
+    void placeholder_isResolved() throws IOException {
+        variables(Map.of("DYNAMO_SECRET", "sesame"));
+        yaml("dynamo.cluster.secret: ${DYNAMO_SECRET}");
+
+        assertThat(settings()).containsExactly(entry("cluster.secret", "sesame"));
+    }
+
+    @Test
+    void placeholder_withoutAValue_doesNotBecomeTheSecret() throws IOException {
+        yaml("dynamo.cluster.secret: ${DYNAMO_SECRET}");
+
+        assertThatThrownBy(this::settings).hasMessageContaining("DYNAMO_SECRET");
+    }
+
+    @Test
+    void seeds_withoutANodeId_areRefused() throws IOException {
+        yaml("dynamo.cluster.seeds: a:1");
+
+        assertThatThrownBy(this::settings)
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("node.id (not set; cluster.seeds is given at", "1:23", "client.seeds");
+    }
+
+    private void yaml(String text) throws IOException {
+        new YamlPropertySourceLoader()
+                .load("file", new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)))
+                .forEach(environment.getPropertySources()::addLast);
+    }
+
+    private void variables(Map<String, Object> variables) {
+        environment
+                .getPropertySources()
+                .addLast(new SystemEnvironmentPropertySource(
+                        StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables));
+    }
+
+    private Map<String, String> settings() {
+        Map<String, String> texts = new TreeMap<>();
+        new DynamoProperties(environment)
+                .config()
+                .settings()
+                .forEach((name, setting) -> texts.put(name, setting.text()));
+        return texts;
+    }
+}

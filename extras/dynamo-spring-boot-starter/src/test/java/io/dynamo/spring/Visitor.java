@@ -1,0 +1,44 @@
+package io.dynamo.spring;
+
+import io.dynamo.testkit.ChildProcess;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends requests as a browser does, with one set of cookies for all ports. Does not follow redirects. */
+final class Visitor {
+    private final CookieManager cookies = new CookieManager();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .cookieHandler(cookies)
+            .build();
+
+    HttpResponse<String> get(int port, String path) {
+        return send(request(port, path)).join();
+    }
+
+    HttpResponse<String> post(int port, String path, String form) {
+        return send(request(port, path)
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .POST(BodyPublishers.ofString(form)))
+                .join();
+    }
+
+    CompletableFuture<HttpResponse<String>> begin(int port, String path) {
+        return send(request(port, path));
+    }
+
+    private CompletableFuture<HttpResponse<String>> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), BodyHandlers.ofString());
+    }
+
+    private static HttpRequest.Builder request(int port, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(ChildProcess.PATIENCE);
+    }
+}

@@ -1,0 +1,3 @@
+dynamo:
+  quorum.nn: 5
+  cluster.readyTimeout: soon
