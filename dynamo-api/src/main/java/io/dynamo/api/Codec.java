@@ -1,5 +1,8 @@
 package io.dynamo.api;
 
+import java.util.Objects;
+import java.util.function.Function;
+
 /**
  * Encodes the values of a store as bytes and decodes them. The library stores the bytes and never interprets them.
  *
@@ -21,6 +24,23 @@ public interface Codec<V> {
      * @param bytes the bytes that {@link #encode} returned; do not change them
      */
     V decode(byte[] bytes);
+
+    /** {@return a new codec that calls two functions} Keep it in a constant. */
+    static <V> Codec<V> of(Function<V, byte[]> encoder, Function<byte[], V> decoder) {
+        Objects.requireNonNull(encoder, "encoder");
+        Objects.requireNonNull(decoder, "decoder");
+        return new Codec<>() {
+            @Override
+            public byte[] encode(V value) {
+                return encoder.apply(Objects.requireNonNull(value, "value"));
+            }
+
+            @Override
+            public V decode(byte[] bytes) {
+                return decoder.apply(Objects.requireNonNull(bytes, "bytes"));
+            }
+        };
+    }
 
     /**
      * Returns the codec for text as UTF-8.

@@ -39,4 +39,10 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
         return keys.start(
                 () -> Step.await(bytes.keys(page, options, leftNanos), Step.Done::new), stores.runtime.answers());
     }
+
+    @Override
+    public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
+        Operation<CompleteRead> get = new Operation<>(stores, bytes, name, Verb.GET, key, RequestOptions.NONE);
+        return get.start(() -> Step.await(bytes.getComplete(key, leftNanos), Step.Done::new), stores.runtime.answers());
+    }
 }

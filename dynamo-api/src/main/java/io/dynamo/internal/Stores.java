@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
@@ -31,7 +30,6 @@ public final class Stores {
     private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private final AtomicLong ids;
-    private final RandomGenerator actors;
 
     /**
      * Creates the stores.
@@ -50,7 +48,6 @@ public final class Stores {
         this.byName = byName;
         this.window = new WriteWindow(runtime::nanoTime, runtime.answers());
         this.ids = new AtomicLong(runtime.random("write-ids").nextLong());
-        this.actors = runtime.random("actors");
     }
 
     /** See {@link io.dynamo.api.Dynamo#store}. */
@@ -83,10 +80,10 @@ public final class Stores {
     }
 
     public WriteId newWriteId() {
-        return new WriteId(clusterMillis.getAsLong(), ids.addAndGet(STEP));
+        return new WriteId(millis(), ids.addAndGet(STEP));
     }
 
-    synchronized long newActor() {
-        return actors.nextLong();
+    long millis() {
+        return clusterMillis.getAsLong();
     }
 }

@@ -37,6 +37,7 @@ final class TypedStore<V> implements Store<V> {
     final Codec<V> codec;
     final Reconciler<V> reconciler;
     final UpdateQueue queue = new UpdateQueue();
+    final DocumentWriter documents;
     private final AsyncStore<V> async = new Async();
 
     TypedStore(Stores stores, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
@@ -45,6 +46,7 @@ final class TypedStore<V> implements Store<V> {
         this.name = name;
         this.codec = codec;
         this.reconciler = reconciler;
+        this.documents = new DocumentWriter(stores);
     }
 
     /** An operation with its first step, ready to run blocking or asynchronously. */

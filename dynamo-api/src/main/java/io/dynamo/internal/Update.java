@@ -1,6 +1,5 @@
 package io.dynamo.internal;
 
-import io.dynamo.api.CrdtValue;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
@@ -8,8 +7,10 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
-import io.dynamo.internal.UpdateQueue.Stamp;
+import io.dynamo.api.document.Document;
+import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.spi.Expiry;
@@ -28,10 +29,8 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     private final TypedStore<V> typed;
     private final UnaryOperator<Optional<V>> change;
     private int tries;
-    /** The last write that was sent, and the stamp of its value. */
+    /** The last write that was sent. */
     private @Nullable Write write;
-
-    private @Nullable Stamp stamp;
 
     Update(TypedStore<V> typed, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(typed, Verb.UPDATE, key, options);
@@ -64,7 +63,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     private Step<Optional<V>> read() {
-        return new Step.Await<>(bytes.get(key, options, timeForRequest()), this::apply, failure -> {
+        return new Step.Await<>(bytes.get(key, options, timeForRequest()), this::found, failure -> {
             if (!isWorthAnotherTry(failure)) {
                 throw failure;
             }
@@ -72,16 +71,37 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         });
     }
 
-    private Step<Optional<V>> apply(Siblings siblings) {
+    /** Reads a document that has grown once more, from all members, so that it can be settled. Goes on without if that fails. */
+    private Step<Optional<V>> found(Siblings siblings) {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
-        Optional<V> changed = Objects.requireNonNull(change.apply(read.value()), "the function must not return null")
-                .map(this::stamped);
+        Optional<V> value = read.value();
+        if (!(value.orElse(null) instanceof DocumentValue<?> grown)
+                || !typed.documents.shouldSettle(grown.document())) {
+            return apply(siblings, read, value);
+        }
+        return new Step.Await<>(bytes.getComplete(key, timeForRequest() / 4), this::settle, failure -> {
+            typed.documents.pause();
+            return apply(siblings, read, value);
+        });
+    }
+
+    private Step<Optional<V>> settle(CompleteRead complete) {
+        TypedReadResult<V> read = new TypedReadResult<>(typed, key, complete.siblings());
+        Optional<V> settled =
+                withDocument(read.value(), document -> typed.documents.settle(document, complete.beforeMillis()));
+        return apply(complete.siblings(), read, settled);
+    }
+
+    private Step<Optional<V>> apply(Siblings siblings, TypedReadResult<V> read, Optional<V> old) {
+        Optional<V> pending = Objects.requireNonNull(change.apply(old), "the function must not return null");
+        WriteId id = stores.newWriteId();
+        Optional<V> changed = withDocument(pending, document -> typed.documents.stamp(key, document, id));
         byte[] value = changed.map(typed::encode).orElse(null);
         if (isUnchanged(siblings, value)) {
             return new Step.Done<>(changed);
         }
         Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
-        return write(new Write(value, siblings.context(), expiry, stores.newWriteId(), Attempt.FIRST), changed);
+        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST), changed);
     }
 
     /** If the replicas disagree, the value may be the remains of a failed write, which too few of them have. */
@@ -94,18 +114,10 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         return isEqual && read.isConverged();
     }
 
-    /** Gives the pending changes of a CRDT value their dot. */
-    @SuppressWarnings("unchecked") // stamp returns the type it is declared on
-    private V stamped(V changed) {
-        stamp = null;
-        if (!(changed instanceof CrdtValue<?> value) || !value.hasPendingChanges()) {
-            return changed;
-        }
-        Stamp last = typed.queue.lastStamp(key);
-        stamp = last != null && value.knows(last.actor())
-                ? new Stamp(last.actor(), last.counter() + 1)
-                : new Stamp(stores.newActor(), 1);
-        return (V) value.stamp(stamp.actor(), stamp.counter());
+    @SuppressWarnings("unchecked") // with returns the type it is declared on
+    private static <V> Optional<V> withDocument(Optional<V> value, UnaryOperator<Document> step) {
+        return value.map(
+                any -> any instanceof DocumentValue<?> held ? (V) held.with(step.apply(held.document())) : any);
     }
 
     private Step<Optional<V>> write(Write next, Optional<V> changed) {
@@ -131,11 +143,6 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
 
     @Override
     void ended(@Nullable Throwable failure) {
-        // The counters of an actor have no gap: a stamp that was not sent is used again, and one in doubt ends its
-        // actor.
-        if (write != null && stamp != null) {
-            typed.queue.stamped(key, failure == null ? stamp : null);
-        }
         if (write != null && options.id() != null) {
             stores.failedUpdates.add(options.id().id(), store, key, write);
         }

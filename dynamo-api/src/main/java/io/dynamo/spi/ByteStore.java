@@ -36,6 +36,14 @@ public interface ByteStore {
     CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos);
 
     /**
+     * Reads a key from every member, hints included (ADR 0046).
+     *
+     * @param leftNanos the remaining timeout
+     * @return the result; fails if a member is down or recovering, or partitions move
+     */
+    CompletableFuture<CompleteRead> getComplete(String key, long leftNanos);
+
+    /**
      * Writes or deletes a key.
      *
      * @param options the options of the operation, for its quorum and its trace
@@ -133,4 +141,12 @@ public interface ByteStore {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record KeyPage(List<String> keys, byte[] next) {}
+
+    /**
+     * The result of a read from every member.
+     *
+     * @param beforeMillis the siblings include every update of the key whose write id is older than this time, in
+     *     milliseconds since 1970, unless it will never be applied
+     */
+    record CompleteRead(Siblings siblings, long beforeMillis) {}
 }

@@ -61,12 +61,21 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
 
     @Override
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
-        GetRequest request = GetRequest.newBuilder()
-                .setCluster(connection.ring().cluster())
+        return get(GetRequest.newBuilder().setOptions(OptionMapper.read(options)), key, leftNanos)
+                .thenApply(ApiMapper::siblings);
+    }
+
+    @Override
+    public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
+        return get(GetRequest.newBuilder().setComplete(true), key, leftNanos)
+                .thenApply(read -> new CompleteRead(ApiMapper.siblings(read), read.getCompleteBeforeMillis()));
+    }
+
+    private CompletableFuture<GetResponse> get(GetRequest.Builder how, String key, long leftNanos) {
+        GetRequest request = how.setCluster(connection.ring().cluster())
                 .setStore(store)
                 .setMode(mode)
                 .setKey(key)
-                .setOptions(OptionMapper.read(options))
                 .build();
         Operation<GetRequest, GetResponse> get = new Operation<>(
                 "get " + store + "/" + key,
@@ -74,8 +83,8 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
                 repeated -> request,
                 null,
                 Duration.ofNanos(leftNanos),
-                true);
-        return connection.ask(get, key, false, GetResponse::getRing).thenApply(ApiMapper::siblings);
+                !request.getComplete());
+        return connection.ask(get, key, false, GetResponse::getRing);
     }
 
     @Override

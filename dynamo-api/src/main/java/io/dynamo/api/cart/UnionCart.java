@@ -1,7 +1,14 @@
 package io.dynamo.api.cart;
 
 import io.dynamo.api.Codec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,8 +19,8 @@ import java.util.TreeMap;
  * cart that still has it. Concurrent adds of one sku do not add up. Applications should use {@link AddWinsCart}.
  * Immutable.
  *
- * <p>Limits: a sku has 1 to 256 bytes as UTF-8, a call adds 1 to 1,000,000, the quantity of a sku stops at
- * {@link Integer#MAX_VALUE}, an encoded cart has at most 1 MiB.
+ * <p>Limits: a sku has 1 to 256 bytes as UTF-8, a call adds 1 to 1,000,000, and the quantity of a sku stops at
+ * {@link Integer#MAX_VALUE}.
  *
  * <p>Source: Dynamo §4.4; traps T23.
  */
@@ -23,15 +30,17 @@ public final class UnionCart {
     public static final UnionCart EMPTY = new UnionCart(new TreeMap<>());
 
     /**
-     * Encodes carts in a compact, versioned format. Equal carts have equal bytes.
+     * Encodes carts as a format byte, then each sku with its quantity. Equal carts have equal bytes.
      *
      * <p>Errors: {@link IllegalArgumentException} when decoding bytes that are not an encoded cart.
      */
-    public static final Codec<UnionCart> CODEC = new UnionCartCodec();
+    public static final Codec<UnionCart> CODEC = Codec.of(UnionCart::encode, UnionCart::decode);
+
+    private static final int FORMAT = 1;
 
     private final SortedMap<String, Integer> items;
 
-    UnionCart(SortedMap<String, Integer> items) {
+    private UnionCart(SortedMap<String, Integer> items) {
         this.items = Collections.unmodifiableSortedMap(items);
     }
 
@@ -41,8 +50,8 @@ public final class UnionCart {
      * @param quantity the quantity to add, 1 to 1,000,000
      */
     public UnionCart add(String sku, int quantity) {
-        Objects.requireNonNull(sku, "sku");
-        CartLimits.check(sku, quantity);
+        CartLimits.checkSku(sku);
+        CartLimits.checkQuantity(quantity);
         SortedMap<String, Integer> changed = new TreeMap<>(items);
         changed.merge(sku, quantity, (a, b) -> CartLimits.saturated((long) a + b));
         return new UnionCart(changed);
@@ -54,8 +63,7 @@ public final class UnionCart {
      * @return the new cart; this cart if it does not contain the sku
      */
     public UnionCart remove(String sku) {
-        Objects.requireNonNull(sku, "sku");
-        CartLimits.skuBytes(sku);
+        CartLimits.checkSku(sku);
         if (!items.containsKey(sku)) {
             return this;
         }
@@ -84,6 +92,35 @@ public final class UnionCart {
         SortedMap<String, Integer> union = new TreeMap<>(a.items);
         b.items.forEach((sku, quantity) -> union.merge(sku, quantity, Math::max));
         return new UnionCart(union);
+    }
+
+    private byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(FORMAT);
+            for (Map.Entry<String, Integer> item : items.entrySet()) {
+                out.writeUTF(item.getKey());
+                out.writeInt(item.getValue());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write to memory", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static UnionCart decode(byte[] bytes) {
+        SortedMap<String, Integer> items = new TreeMap<>();
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            if (in.readByte() != FORMAT) {
+                throw new IllegalArgumentException("cart format " + bytes[0] + "; this version reads " + FORMAT);
+            }
+            while (in.available() > 0) {
+                items.put(in.readUTF(), in.readInt());
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("malformed cart: " + e, e);
+        }
+        return new UnionCart(items);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.WriteId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +15,8 @@ final class AddWinsCartTest {
 
     @Test
     void add_twoClientsConcurrently_quantitiesAddUp() {
-        AddWinsCart ann = AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1);
-        AddWinsCart bob = AddWinsCart.EMPTY.add("book", 1).stamp(BOB, 1);
+        AddWinsCart ann = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
+        AddWinsCart bob = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, BOB));
 
         assertThat(AddWinsCart.merge(ann, bob).items()).isEqualTo(Map.of("book", 2));
     }
@@ -24,29 +25,29 @@ final class AddWinsCartTest {
     void add_oneClientInSequence_quantitiesAddUp() {
         AddWinsCart cart = AddWinsCart.EMPTY
                 .add("book", 1)
-                .stamp(ANN, 1)
+                .stamp(new WriteId(1, ANN))
                 .add("book", 2)
-                .stamp(ANN, 2)
+                .stamp(new WriteId(2, ANN))
                 .add("book", 3)
                 .add("book", 4)
-                .stamp(ANN, 3);
+                .stamp(new WriteId(3, ANN));
 
         assertThat(cart.items()).isEqualTo(Map.of("book", 10));
     }
 
     @Test
     void add_oneClientWhoseReadMissedItsOwnWrite_bothSurvive() {
-        AddWinsCart first = AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1);
-        AddWinsCart second = AddWinsCart.EMPTY.add("pen", 1).stamp(ANN, 2);
+        AddWinsCart first = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
+        AddWinsCart second = AddWinsCart.EMPTY.add("pen", 1).stamp(new WriteId(2, ANN));
 
         assertThat(AddWinsCart.merge(first, second).items()).isEqualTo(Map.of("book", 1, "pen", 1));
     }
 
     @Test
     void merge_sameStateAgain_neverDoubles() {
-        AddWinsCart cart = AddWinsCart.EMPTY.add("book", 3).stamp(ANN, 1);
+        AddWinsCart cart = AddWinsCart.EMPTY.add("book", 3).stamp(new WriteId(1, ANN));
         AddWinsCart retried = AddWinsCart.CODEC.decode(AddWinsCart.CODEC.encode(cart));
-        AddWinsCart later = cart.add("pen", 1).stamp(BOB, 1);
+        AddWinsCart later = cart.add("pen", 1).stamp(new WriteId(1, BOB));
 
         assertThat(AddWinsCart.merge(cart, retried)).isEqualTo(cart);
         assertThat(AddWinsCart.merge(later, retried)).isEqualTo(later);
@@ -54,9 +55,9 @@ final class AddWinsCartTest {
 
     @Test
     void remove_concurrentAddOfTheSameItem_addWins() {
-        AddWinsCart both = AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1);
-        AddWinsCart removed = both.remove("book").stamp(ANN, 2);
-        AddWinsCart added = both.add("book", 5).stamp(BOB, 1);
+        AddWinsCart both = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
+        AddWinsCart removed = both.remove("book").stamp(new WriteId(2, ANN));
+        AddWinsCart added = both.add("book", 5).stamp(new WriteId(1, BOB));
 
         assertThat(removed.items()).isEmpty();
         assertThat(AddWinsCart.merge(removed, added).items()).isEqualTo(Map.of("book", 5));
@@ -64,9 +65,9 @@ final class AddWinsCartTest {
 
     @Test
     void removedItem_concurrentAddsOfOthers_staysRemoved() {
-        AddWinsCart both = AddWinsCart.EMPTY.add("book", 1).add("cup", 1).stamp(ANN, 1);
-        AddWinsCart removed = both.remove("book").stamp(ANN, 2);
-        AddWinsCart added = both.add("pen", 1).stamp(BOB, 1);
+        AddWinsCart both = AddWinsCart.EMPTY.add("book", 1).add("cup", 1).stamp(new WriteId(1, ANN));
+        AddWinsCart removed = both.remove("book").stamp(new WriteId(2, ANN));
+        AddWinsCart added = both.add("pen", 1).stamp(new WriteId(1, BOB));
 
         assertThat(AddWinsCart.merge(removed, added).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
         assertThat(AddWinsCart.merge(added, removed).items()).isEqualTo(Map.of("cup", 1, "pen", 1));
@@ -74,9 +75,9 @@ final class AddWinsCartTest {
 
     @Test
     void set_concurrentAdd_addsToTheNewQuantity() {
-        AddWinsCart both = AddWinsCart.EMPTY.add("book", 9).stamp(ANN, 1);
-        AddWinsCart set = both.set("book", 2).stamp(ANN, 2);
-        AddWinsCart added = both.add("book", 1).stamp(BOB, 1);
+        AddWinsCart both = AddWinsCart.EMPTY.add("book", 9).stamp(new WriteId(1, ANN));
+        AddWinsCart set = both.set("book", 2).stamp(new WriteId(2, ANN));
+        AddWinsCart added = both.add("book", 1).stamp(new WriteId(1, BOB));
 
         assertThat(set.items()).isEqualTo(Map.of("book", 2));
         assertThat(AddWinsCart.merge(set, added).items()).isEqualTo(Map.of("book", 3));
@@ -84,7 +85,7 @@ final class AddWinsCartTest {
 
     @Test
     void pendingChanges_inAnyOrder_showInItemsAndSurviveTheStamp() {
-        AddWinsCart base = AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1);
+        AddWinsCart base = AddWinsCart.EMPTY.add("book", 1).stamp(new WriteId(1, ANN));
         AddWinsCart pending = base.add("book", 1)
                 .remove("book")
                 .add("book", 4)
@@ -95,15 +96,16 @@ final class AddWinsCartTest {
                 .remove("nothing");
 
         assertThat(pending.items()).isEqualTo(Map.of("book", 4, "pen", 3));
-        assertThat(pending.stamp(BOB, 1).items()).isEqualTo(Map.of("book", 4, "pen", 3));
+        assertThat(pending.stamp(new WriteId(1, BOB)).items()).isEqualTo(Map.of("book", 4, "pen", 3));
         assertThat(base.items()).isEqualTo(Map.of("book", 1));
     }
 
     @Test
     void remove_absentItem_changesNothing() {
-        assertThat(AddWinsCart.EMPTY.remove("book").hasPendingChanges()).isFalse();
-        assertThat(AddWinsCart.EMPTY.stamp(ANN, 1)).isSameAs(AddWinsCart.EMPTY);
-        assertThat(AddWinsCart.EMPTY.add("book", 1).remove("book").hasPendingChanges())
+        assertThat(AddWinsCart.EMPTY.remove("book").document().hasPendingChanges())
+                .isFalse();
+        assertThat(AddWinsCart.EMPTY.stamp(new WriteId(1, ANN))).isEqualTo(AddWinsCart.EMPTY);
+        assertThat(AddWinsCart.EMPTY.add("book", 1).remove("book").document().hasPendingChanges())
                 .isFalse();
     }
 
@@ -113,33 +115,26 @@ final class AddWinsCartTest {
 
         assertThatThrownBy(() -> AddWinsCart.CODEC.encode(unstamped))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("change the cart inside Store.update");
+                .hasMessageContaining("change it inside Store.update");
         assertThatThrownBy(() -> AddWinsCart.merge(AddWinsCart.EMPTY, unstamped))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("change the cart inside Store.update");
-    }
-
-    @Test
-    void stamp_dotSeenBefore_isRefused() {
-        AddWinsCart cart = AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1).add("pen", 1);
-
-        assertThatThrownBy(() -> cart.stamp(ANN, 1))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("stamped already");
-        assertThatIllegalArgumentException().isThrownBy(() -> cart.stamp(ANN, 0));
+                .hasMessageContaining("change it inside Store.update");
     }
 
     @Test
     void equals_sameItemsButMoreSeen_differ() {
-        AddWinsCart removed =
-                AddWinsCart.EMPTY.add("book", 1).stamp(ANN, 1).remove("book").stamp(ANN, 2);
+        AddWinsCart removed = AddWinsCart.EMPTY
+                .add("book", 1)
+                .stamp(new WriteId(1, ANN))
+                .remove("book")
+                .stamp(new WriteId(2, ANN));
 
         assertThat(removed.items()).isEqualTo(AddWinsCart.EMPTY.items());
         assertThat(removed).isNotEqualTo(AddWinsCart.EMPTY);
         assertThat(AddWinsCart.EMPTY.add("book", 1)).isNotEqualTo(AddWinsCart.EMPTY);
-        assertThat(AddWinsCart.EMPTY.add("a", 1).stamp(ANN, 1))
-                .isEqualTo(AddWinsCart.EMPTY.add("a", 1).stamp(ANN, 1))
-                .hasSameHashCodeAs(AddWinsCart.EMPTY.add("a", 1).stamp(ANN, 1));
+        assertThat(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)))
+                .isEqualTo(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)))
+                .hasSameHashCodeAs(AddWinsCart.EMPTY.add("a", 1).stamp(new WriteId(1, ANN)));
     }
 
     @Test
@@ -158,50 +153,10 @@ final class AddWinsCartTest {
         for (int i = 1; i <= 2_200; i++) {
             cart = cart.add("book", 1_000_000);
         }
-        AddWinsCart ann = cart.stamp(ANN, 1);
-        AddWinsCart bob = cart.stamp(BOB, 1);
+        AddWinsCart ann = cart.stamp(new WriteId(1, ANN));
+        AddWinsCart bob = cart.stamp(new WriteId(1, BOB));
 
         assertThat(cart.items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
         assertThat(AddWinsCart.merge(ann, bob).items()).isEqualTo(Map.of("book", Integer.MAX_VALUE));
-    }
-
-    @Test
-    void fold_manyAddsByOneHandle_keepsTheSumAndTheSize() {
-        AddWinsCart cart = AddWinsCart.EMPTY;
-        AddWinsCart all = cart;
-        for (int i = 1; i <= 1_000; i++) {
-            cart = cart.add("book", 1).stamp(ANN, i);
-            all = AddWinsCart.merge(all, cart);
-            assertThat(AddWinsCart.CODEC.encode(cart).length).isLessThan(250);
-        }
-
-        assertThat(cart.items()).isEqualTo(Map.of("book", 1_000));
-        assertThat(all).isEqualTo(cart);
-    }
-
-    @Test
-    void fold_twoBranchesOfOneActor_neverCountTwice() {
-        AddWinsCart base = AddWinsCart.EMPTY;
-        for (int i = 1; i <= 32; i++) {
-            base = base.add("book", 1).stamp(ANN, i);
-        }
-        AddWinsCart folded = base.add("book", 1).stamp(ANN, 33);
-        AddWinsCart blind = base.add("book", 1).stamp(ANN, 34);
-
-        assertThat(folded.entries().get("book")).hasSize(1);
-        assertThat(blind.entries().get("book")).hasSize(33);
-        assertThat(AddWinsCart.merge(folded, blind).items()).isEqualTo(Map.of("book", 34));
-    }
-
-    @Test
-    void fold_concurrentRemove_leavesTheFoldedQuantity() {
-        AddWinsCart base = AddWinsCart.EMPTY;
-        for (int i = 1; i <= 32; i++) {
-            base = base.add("book", 1).stamp(ANN, i);
-        }
-        AddWinsCart folded = base.add("book", 1).stamp(ANN, 33);
-        AddWinsCart removed = base.remove("book").stamp(BOB, 1);
-
-        assertThat(AddWinsCart.merge(folded, removed).items()).isEqualTo(Map.of("book", 33));
     }
 }

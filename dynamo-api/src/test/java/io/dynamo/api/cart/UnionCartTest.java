@@ -40,24 +40,14 @@ final class UnionCartTest {
         UnionCart cart = UnionCart.EMPTY.add("b", 300).add("a", 1);
 
         assertThat(HexFormat.of().formatHex(UnionCart.CODEC.encode(cart)))
-                .isEqualTo("01" + "02" + "016101" + "0162ac02");
-        assertThat(UnionCart.CODEC.decode(HexFormat.of().parseHex("0102" + "016101" + "0162ac02")))
+                .isEqualTo("01" + "00016100000001" + "0001620000012c");
+        assertThat(UnionCart.CODEC.decode(HexFormat.of().parseHex("01" + "00016100000001" + "0001620000012c")))
                 .isEqualTo(cart);
     }
 
     @Test
     void decode_malformed_isRefused() {
-        for (String bad : new String[] {
-            "",
-            "0200",
-            "01",
-            "0101",
-            "0100ff",
-            "01ffffff7f",
-            "0101016100",
-            "0102" + "016201" + "016101",
-            "0101" + "01ff01"
-        }) {
+        for (String bad : new String[] {"", "02", "0100", "01000161", "01000161000000", "010001ff00000001"}) {
             assertThatIllegalArgumentException()
                     .as(bad)
                     .isThrownBy(() -> UnionCart.CODEC.decode(HexFormat.of().parseHex(bad)));

@@ -90,6 +90,17 @@ public final class Coordinator {
     }
 
     /**
+     * Reads a key from every member.
+     *
+     * @param result completed on this lane
+     */
+    public void getComplete(StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
+        if (!refuses(result)) {
+            new CompleteReadRequest(this, key, timeoutNanos, result).start();
+        }
+    }
+
+    /**
      * Writes a key: coordinates the write if this node is an owner and has room, else forwards it. A put may have to
      * wait for the {@link PutPace} first.
      *

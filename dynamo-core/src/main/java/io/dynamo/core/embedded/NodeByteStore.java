@@ -82,6 +82,22 @@ final class NodeByteStore implements ByteStore {
         return converted(node.get(store, keyBytes, plan), read -> siblings(keyBytes, read), () -> {});
     }
 
+    @Override
+    public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
+        byte[] keyBytes = bytes(key);
+        checkMode();
+        NodeSettings.Requests limits = settings.requests();
+        // A write may be sent while its id is within the retention, may take as long again, and may then wait in a
+        // frame.
+        Duration longest =
+                limits.idTtl().multipliedBy(2).plus(limits.messageLifetime()).plus(limits.clockSkewMax());
+        long beforeMillis = Math.max(0, node.routing().slowestMillis(node.runtime()) - longest.toMillis());
+        return converted(
+                node.getComplete(store, keyBytes, leftNanos),
+                read -> new CompleteRead(siblings(keyBytes, read), beforeMillis),
+                () -> {});
+    }
+
     private Siblings siblings(byte[] key, CoordinatedRead read) {
         StoreMode mode =
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;

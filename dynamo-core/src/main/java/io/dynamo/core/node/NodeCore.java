@@ -177,6 +177,22 @@ public final class NodeCore {
         return result;
     }
 
+    /** Reads a key from every member. */
+    public CompletableFuture<CoordinatedRead> getComplete(String store, byte[] key, long timeoutNanos) {
+        StoredKey placed = place(store, key);
+        CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
+        NodeLane lane = lanes.of(placed.partition());
+        if (isOpen(result)) {
+            runOn(
+                    lane,
+                    timeoutNanos,
+                    result,
+                    Outcome.NOT_APPLIED,
+                    () -> lane.coordinator().getComplete(placed, timeoutNanos, result));
+        }
+        return result;
+    }
+
     /**
      * Writes a key.
      *

@@ -1,6 +1,8 @@
 package io.dynamo.core.peer;
 
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.spi.NodeRuntime;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,5 +76,21 @@ public interface RoutingTable {
      */
     default Peer[] members() {
         return preferenceList(0);
+    }
+
+    /**
+     * Returns the time that has passed on the wall clocks of all members that were heard. One wrong clock must not
+     * remove anything, so no time has passed for a node that has heard none of the others.
+     */
+    default long slowestMillis(NodeRuntime runtime) {
+        long nowNanos = runtime.nanoTime();
+        Peer[] members = preferenceList(0);
+        long others = Arrays.stream(members)
+                .filter(member -> !member.isSelf())
+                .mapToLong(member -> member.wallMillis(nowNanos))
+                .filter(millis -> millis != 0)
+                .min()
+                .orElse(members.length == 1 ? Long.MAX_VALUE : 0);
+        return Math.min(runtime.wallMillis(), others);
     }
 }

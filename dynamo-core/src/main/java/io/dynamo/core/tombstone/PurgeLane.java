@@ -146,20 +146,8 @@ public final class PurgeLane implements PartitionListener {
         later(1, task);
     }
 
-    /**
-     * Returns the time that has passed on the wall clocks of all members that were heard. One wrong clock must not
-     * remove anything, so no time has passed for a node that has heard none of the others.
-     */
     private long slowestMillis() {
-        long nowNanos = services.runtime().nanoTime();
-        Peer[] members = services.routing().preferenceList(0);
-        long others = Arrays.stream(members)
-                .filter(member -> !member.isSelf())
-                .mapToLong(member -> member.wallMillis(nowNanos))
-                .filter(millis -> millis != 0)
-                .min()
-                .orElse(members.length == 1 ? Long.MAX_VALUE : 0);
-        return Math.min(services.runtime().wallMillis(), others);
+        return services.routing().slowestMillis(services.runtime());
     }
 
     private void expire() {

@@ -63,7 +63,14 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
-            return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            if (request.getComplete()) {
+                return store.getComplete(request.getKey(), leftNanos)
+                        .thenApply(read -> ApiMapper.siblings(read.siblings(), node.ringDigest()).toBuilder()
+                                .setCompleteBeforeMillis(read.beforeMillis())
+                                .build());
+            }
+            return store.get(request.getKey(), options, leftNanos)
                     .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
         });
     }

@@ -23,7 +23,7 @@ import java.util.zip.CRC32;
  *
  * <p>Format: base64url of a version byte, the length and bytes of the node's token, the encoded cart, and a CRC-32 of
  * the cart id and everything before. The checksum detects damage and mixed-up carts. The node's token is protected by
- * the cluster's MAC. A forged cart can do no more harm than adding and removing items.
+ * the cluster's MAC. A forged cart harms only the cart with this id.
  */
 record CartContext(Context context, AddWinsCart cart) {
 

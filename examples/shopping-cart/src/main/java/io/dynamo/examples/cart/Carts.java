@@ -7,6 +7,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.dashboard.http.Problem;
@@ -39,8 +40,10 @@ final class Carts {
      */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-    // Each write uses a new random actor, so the generator must never repeat one.
-    private static final SecureRandom ACTORS = new SecureRandom();
+    /** A cart is settled when it remembers many writers from before this time. */
+    private static final long SETTLE_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+    private static final SecureRandom WRITE_IDS = new SecureRandom();
 
     private final Store<AddWinsCart> store;
     private final Duration timeout;
@@ -94,6 +97,10 @@ final class Carts {
         CartContext written =
                 seen.isPresent() ? putOn(id, seen.get(), change, left(start)) : update(id, change, left(start));
         try {
+            if (written.cart().document().needsSettling(System.currentTimeMillis() - SETTLE_AFTER_MILLIS)) {
+                // Only an update drops what a cart remembers of old writers.
+                store.update(id, UnaryOperator.identity(), Option.timeout(left(start)));
+            }
             return CartView.of(id, store.get(id, Option.timeout(left(start))));
         } catch (DynamoException e) {
             // The write has succeeded, so the request has too.
@@ -124,16 +131,16 @@ final class Carts {
      * Applies a change to the cart that the client has seen. If others have written since, both versions remain as
      * siblings.
      *
-     * <p>The change is made to an old cart, so the store cannot stamp it. A random actor used for a single write
-     * guarantees a unique dot. It costs the cart about ten bytes for each such write.
+     * <p>The change is made to an old cart, so the store cannot stamp it.
      */
     private CartContext putOn(String id, CartContext seen, UnaryOperator<AddWinsCart> change, Duration limit) {
         AddWinsCart changed = change.apply(seen.cart());
-        if (!changed.hasPendingChanges()) {
+        if (!changed.document().hasPendingChanges()) {
             return seen;
         }
-        AddWinsCart stamped = changed.stamp(ACTORS.nextLong(), 1);
-        WriteResult result = store.put(id, stamped, seen.context(), Option.timeout(limit));
+        WriteId write = new WriteId(System.currentTimeMillis(), WRITE_IDS.nextLong());
+        AddWinsCart stamped = changed.stamp(write);
+        WriteResult result = store.put(id, stamped, seen.context(), Option.timeout(limit), Option.writeId(write));
         return new CartContext(result.context(), stamped);
     }
 

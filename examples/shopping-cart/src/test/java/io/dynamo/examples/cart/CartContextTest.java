@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import org.junit.jupiter.api.Test;
 
 class CartContextTest {
 
     private static final AddWinsCart CART =
-            AddWinsCart.EMPTY.add("pen", 2).add("book", 1).stamp(-5, 1);
+            AddWinsCart.EMPTY.add("pen", 2).add("book", 1).stamp(new WriteId(1, -5));
     private static final CartContext SEEN = new CartContext(Context.ofBytes(new byte[] {1, 2, 3, -4}), CART);
 
     @Test

@@ -100,7 +100,7 @@ class CartsTest {
     /** Every call takes 400 ms, finds a pen, and is recorded with its timeout. */
     @SuppressWarnings("unchecked")
     private Store<AddWinsCart> store() {
-        AddWinsCart pen = AddWinsCart.EMPTY.add("pen", 1).stamp(1, 1);
+        AddWinsCart pen = AddWinsCart.EMPTY.add("pen", 1).stamp(new WriteId(1, 1));
         Found found = new Found(
                 Optional.of(pen), List.of(pen), Context.none(), Optional.empty(), List.of(), false, Trace.EMPTY);
         AsyncStore<AddWinsCart> async = (AsyncStore<AddWinsCart>) proxy(AsyncStore.class, (self, method, arguments) -> {

@@ -3,6 +3,7 @@ package io.dynamo.examples.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
@@ -92,6 +93,6 @@ class UnfinishedRequestsIT {
         for (int i = 0; i < 3_000; i++) {
             cart = cart.add(i + "x".repeat(230), 1);
         }
-        return new CartContext(Context.none(), cart.stamp(1, 1)).toText("large");
+        return new CartContext(Context.none(), cart.stamp(new WriteId(1, 1))).toText("large");
     }
 }

@@ -10,6 +10,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
 import io.dynamo.testkit.scripted.TestCluster;
@@ -51,8 +52,8 @@ class CartTest {
             ReadResult<AddWinsCart> seen = carts.get("alice");
 
             // Two clients with a library of their own, which stamp their changes themselves.
-            AddWinsCart one = seen.value().orElseThrow().add("book", 1).stamp(101, 1);
-            AddWinsCart two = seen.value().orElseThrow().add("ink", 1).stamp(102, 1);
+            AddWinsCart one = seen.value().orElseThrow().add("book", 1).stamp(new WriteId(1, 101));
+            AddWinsCart two = seen.value().orElseThrow().add("ink", 1).stamp(new WriteId(1, 102));
             carts.put("alice", one, seen.context());
             carts.put("alice", two, seen.context());
 

@@ -13,6 +13,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.ReconcilerLaws;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
+import io.dynamo.api.document.Document;
 import io.dynamo.testkit.contract.NullArguments;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,7 @@ class NullArgumentsTest {
             Map.entry(Reconciler.class, Reconciler.lastWriteWins()),
             Map.entry(Function.class, Function.identity()),
             Map.entry(AddWinsCart.class, AddWinsCart.EMPTY),
+            Map.entry(Document.class, Document.EMPTY),
             Map.entry(UnionCart.class, UnionCart.EMPTY));
 
     @Test

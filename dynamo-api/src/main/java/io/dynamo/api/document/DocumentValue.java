@@ -1,0 +1,28 @@
+package io.dynamo.api.document;
+
+import io.dynamo.api.WriteId;
+
+/**
+ * A value whose state is a {@link Document}. {@link io.dynamo.api.Store#update} stamps its pending changes, and keeps it
+ * small.
+ *
+ * @param <V> the implementing type
+ */
+public interface DocumentValue<V> {
+
+    /** {@return the state of this value} */
+    Document document();
+
+    /** {@return the value that has another state} */
+    V with(Document document);
+
+    /**
+     * Stamps the pending changes for a {@code put}; {@code update} does this by itself.
+     *
+     * @param write a new id, which the put must get as {@link io.dynamo.api.Option#writeId}
+     * @return the value without pending changes
+     */
+    default V stamp(WriteId write) {
+        return with(document().stamp(write, null).document());
+    }
+}
