@@ -23,6 +23,7 @@
     <module>dynamo-storage-rocksdb</module>
     <module>dynamo-transport-grpc</module>
     <module>extras/dynamo-testkit</module>
+    <module>extras/dynamo-json</module>
     <module>extras/dynamo-dashboard</module>
     <module>extras/dynamo-server</module>
     <module>extras/dynamo-spring-boot-starter</module>
@@ -53,6 +54,8 @@
     <!-- library -->
     <caffeine.version>3.3.1</caffeine.version>
     <grpc.version>1.85.1</grpc.version>
+    <!-- That of Spring Boot 4. Its packages differ from those of Jackson 2, which the programs use; both share the annotations. -->
+    <jackson3.version>3.1.8</jackson3.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>
     <!-- Generated code runs on no older runtime. So this is the oldest that applications may pin, and all tests run on it. -->
@@ -139,6 +142,11 @@
       </dependency>
       <dependency>
         <groupId>io.dynamo</groupId>
+        <artifactId>dynamo-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dynamo</groupId>
         <artifactId>dynamo-dashboard</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -183,6 +191,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

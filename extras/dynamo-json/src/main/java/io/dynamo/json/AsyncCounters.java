@@ -1,0 +1,29 @@
+package io.dynamo.json;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Option;
+import java.util.concurrent.CompletionStage;
+
+/** Offers the operations of {@link Counters} without blocking. Thread and errors: as for {@link AsyncStore}. */
+public final class AsyncCounters {
+    private final AsyncRecords<Counters.Counter> records;
+
+    AsyncCounters(AsyncRecords<Counters.Counter> records) {
+        this.records = records;
+    }
+
+    /** Adds to a counter; see {@link Counters#add}. */
+    public CompletionStage<Void> add(String key, long amount, Option... options) {
+        return records.update(key, Counters.plus(amount), options).thenAccept(changed -> {});
+    }
+
+    /** Reads a counter; see {@link Counters#get}. */
+    public CompletionStage<Long> get(String key, Option... options) {
+        return records.get(key, options).thenApply(Counters::total);
+    }
+
+    /** Deletes a counter; see {@link Counters#delete}. */
+    public CompletionStage<Void> delete(String key, Option... options) {
+        return records.delete(key, options);
+    }
+}

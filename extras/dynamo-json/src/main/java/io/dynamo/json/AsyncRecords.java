@@ -1,0 +1,35 @@
+package io.dynamo.json;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Option;
+import io.dynamo.api.document.Document;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** Offers the operations of {@link Records} without blocking. Thread and errors: as for {@link AsyncStore}. */
+public final class AsyncRecords<R extends Record> {
+    private final AsyncStore<Document> store;
+    private final RecordMapper<R> mapper;
+
+    AsyncRecords(AsyncStore<Document> store, RecordMapper<R> mapper) {
+        this.store = store;
+        this.mapper = mapper;
+    }
+
+    /** Reads a record; see {@link Records#get}. */
+    public CompletionStage<Optional<R>> get(String key, Option... options) {
+        return store.get(key, options).thenApply(result -> mapper.read(key, result));
+    }
+
+    /** Changes a record; see {@link Records#update}. */
+    public CompletionStage<R> update(String key, UnaryOperator<R> change, Option... options) {
+        return store.update(key, mapper.update(key, change), options)
+                .thenApply(changed -> mapper.read(key, changed.orElseThrow()));
+    }
+
+    /** Deletes a record; see {@link Records#delete}. */
+    public CompletionStage<Void> delete(String key, Option... options) {
+        return store.delete(key, options).thenAccept(written -> {});
+    }
+}

@@ -1,0 +1,86 @@
+package io.dynamo.json;
+
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Stores plain Java records, and merges concurrent updates field by field (Dynamo §4.4). See docs/modelling.md.
+ *
+ * <pre>{@code
+ * record Player(String name, @Sum long coins, Set<String> badges) {}
+ *
+ * Records<Player> players = Records.open(dynamo, "players", new Player("", 0, Set.of()));
+ * players.update("alice", p -> new Player(p.name(), p.coins() + 5, p.badges()));
+ * }</pre>
+ *
+ * <ul>
+ *   <li>Concurrent changes of different fields, set elements and map entries all survive, at any depth. Of two changes
+ *       of the same one, the later wins. A list or an array is one value.
+ *   <li>A {@link Sum} counts each acknowledged update exactly once.
+ *   <li>Removing a nested record wins over a concurrent change inside it.
+ *   <li>A class keeps the stored fields that it does not have. It reads those that were never set from the initial record.
+ * </ul>
+ *
+ * <p>Thread, limits and errors: as for {@link Store}. Reading a value that does not fit the class, or that its
+ * constructor refuses, throws {@link IllegalStateException}.
+ */
+public final class Records<R extends Record> {
+    private final Store<Document> store;
+    private final RecordMapper<R> mapper;
+
+    private Records(Store<Document> store, RecordMapper<R> mapper) {
+        this.store = store;
+        this.mapper = mapper;
+    }
+
+    /**
+     * Opens a store of records. It may be open with several classes at once.
+     *
+     * @param initial what the first update of a key starts from. It is never stored, so it cannot overwrite data. Its
+     *     sums must be 0, and its sets and maps empty
+     * @throws IllegalArgumentException if a field cannot be merged, the initial record has entries or sums, or the store
+     *     has the mode {@code lww}
+     */
+    public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
+        Objects.requireNonNull(dynamo, "dynamo");
+        RecordMapper<R> mapper = new RecordMapper<>(name, Objects.requireNonNull(initial, "initial"));
+        return new Records<>(dynamo.store(name, Document.CODEC, Document.RECONCILER), mapper);
+    }
+
+    /**
+     * Reads a record.
+     *
+     * @return the record; empty if the key was never updated, was deleted or has expired
+     */
+    public Optional<R> get(String key, Option... options) {
+        return mapper.read(key, store.get(key, options));
+    }
+
+    /**
+     * Changes a record, and stores the difference. A missing key is created, also if the function changes nothing.
+     * Expiry and {@link Option#retryOf} work as in {@link Store#update}.
+     *
+     * @param change may run more than once. It gets a copy of its own, whose collections it may change in place
+     * @return the record after this update, without concurrent ones
+     * @throws IllegalArgumentException if a sum would leave its range; nothing is changed
+     */
+    public R update(String key, UnaryOperator<R> change, Option... options) {
+        return mapper.read(
+                key, store.update(key, mapper.update(key, change), options).orElseThrow());
+    }
+
+    /** Deletes a record. A concurrent update keeps the whole record. */
+    public void delete(String key, Option... options) {
+        store.delete(key, options);
+    }
+
+    /** {@return the same records with operations that do not block} */
+    public AsyncRecords<R> async() {
+        return new AsyncRecords<>(store.async(), mapper);
+    }
+}

@@ -1,0 +1,100 @@
+package io.dynamo.json;
+
+import io.dynamo.api.document.Document;
+import java.math.BigInteger;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Defines how JSON lies in a document (ADR 0050).
+ *
+ * <ul>
+ *   <li>An object is {@link Document#BRANCH}, with a child for each member.
+ *   <li>A set is {@link #SET}, with a child for each element. The child's name is the element's text.
+ *   <li>Anything else is its text. A whole number is its text plus the sum at the same path.
+ * </ul>
+ */
+final class StoredForm {
+    /** No JSON, so that no value is taken for it. */
+    static final String SET = "set";
+
+    /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
+    private static final long SUM_MAX = (1L << 53) - 1;
+
+    private StoredForm() {}
+
+    /** Returns what a document has at a path; a missing node if it has nothing. */
+    static JsonNode read(Document document, String path) {
+        return read(document, path, MissingNode.getInstance());
+    }
+
+    /** Returns what a document has at a path, with {@code initial} in place of a value that was never set. */
+    static JsonNode read(Document document, String path, JsonNode initial) {
+        if (isObject(document, path)) {
+            ObjectNode object = Jackson.NODES.objectNode();
+            document.children(path).forEach(name -> object.set(name, read(document, Document.path(path, name))));
+            return object;
+        }
+        if (isSet(document, path)) {
+            ArrayNode elements = Jackson.NODES.arrayNode();
+            document.children(path).forEach(name -> elements.add(parse(name)));
+            return elements;
+        }
+        JsonNode value = document.get(path).map(StoredForm::parse).orElse(initial);
+        long sum = document.sum(path);
+        return sum != 0 && isCount(value)
+                ? Jackson.NODES.numberNode(count(value).add(BigInteger.valueOf(sum)))
+                : value;
+    }
+
+    /** A document may hold any text; what is no JSON is shown as a string. */
+    private static JsonNode parse(String text) {
+        try {
+            return Jackson.MAPPER.readValue(text, JsonNode.class);
+        } catch (JacksonException e) {
+            return Jackson.NODES.stringNode(text);
+        }
+    }
+
+    static boolean isObject(Document document, String path) {
+        return path.isEmpty() || document.get(path).equals(Optional.of(Document.BRANCH));
+    }
+
+    static boolean isSet(Document document, String path) {
+        return document.get(path).equals(Optional.of(SET));
+    }
+
+    static boolean isAbsent(JsonNode value) {
+        return value.isMissingNode() || value.isNull();
+    }
+
+    /** Returns whether a sum can be added to a value. */
+    static boolean isCount(JsonNode value) {
+        return isAbsent(value) || value.isIntegralNumber();
+    }
+
+    static BigInteger count(JsonNode value) {
+        return isAbsent(value) ? BigInteger.ZERO : value.bigIntegerValue();
+    }
+
+    static Document addElement(Document document, String set, String element) {
+        return document.set(Document.path(set, element), "true");
+    }
+
+    /** Changes a number through its sum. One that concurrent updates took out of the range may move towards it. */
+    static Document count(Document document, String path, BigInteger from, BigInteger to) {
+        BigInteger max = BigInteger.valueOf(SUM_MAX);
+        BigInteger change = to.subtract(from);
+        if (to.compareTo(from.max(max)) > 0
+                || to.compareTo(from.min(max.negate())) < 0
+                || change.bitLength() >= Long.SIZE) {
+            throw new IllegalArgumentException("the sum " + path + " would go from " + from + " to " + to
+                    + "; allowed: " + -SUM_MAX + " to " + SUM_MAX);
+        }
+        return document.add(path, change.longValue());
+    }
+}

@@ -1,0 +1,138 @@
+package io.dynamo.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.testkit.FreePorts;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs one contract through a node and through a client, on three nodes with gRPC. */
+class RecordsIT {
+    private static LocalCluster cluster;
+    private static String seed;
+    private static DynamoClient client;
+
+    @BeforeAll
+    static void open() {
+        int port = FreePorts.inARow(3);
+        cluster = DynamoNode.local(
+                3,
+                DynamoConfig.of(Map.of(
+                        "transport.type",
+                        "grpc",
+                        "transport.grpc.port",
+                        "" + port,
+                        "request.timeout",
+                        "10s",
+                        "stores.last.mode",
+                        "lww")));
+        seed = "127.0.0.1:" + port;
+        client = connect();
+    }
+
+    private static DynamoClient connect() {
+        return DynamoClient.connect(DynamoConfig.of(Map.of("client.seeds", seed, "client.timeout", "10s")));
+    }
+
+    @AfterAll
+    static void close() {
+        client.close();
+        cluster.close();
+    }
+
+    private static Dynamo dynamo(String kind) {
+        return kind.equals("node") ? cluster.node("a") : client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void record_isUpdatedReadAndDeleted_andItsKeyUsedAgain(String kind) {
+        Records<Player> players = Records.open(dynamo(kind), "players", Player.NEW);
+        assertThat(players.get(kind)).isEmpty();
+
+        players.update(kind, p -> p.named("ann").plus(5));
+        assertThat(players.update(kind, p -> p.plus(1)))
+                .isEqualTo(Player.NEW.named("ann").plus(6));
+        assertThat(Records.open(cluster.node("b"), "players", Player.NEW).get(kind))
+                .contains(Player.NEW.named("ann").plus(6));
+        players.delete(kind);
+
+        assertThat(players.get(kind)).isEmpty();
+        assertThat(players.update(kind, p -> p.plus(1))).isEqualTo(Player.NEW.plus(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void update_ofAMissingKeyThatChangesNothing_createsIt(String kind) {
+        Records<Player> players = Records.open(dynamo(kind), "unchanged", Player.NEW);
+
+        players.update(kind, p -> p);
+
+        assertThat(players.async().get(kind).toCompletableFuture().join()).contains(Player.NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void counter_addsSubtractsAndExpires_andRefusesAnOverflow(String kind) {
+        Counters likes = Counters.open(dynamo(kind), "counters");
+        likes.add(kind, 3);
+        likes.add(kind, -5);
+        assertThatIllegalArgumentException().isThrownBy(() -> likes.add(kind, Long.MIN_VALUE));
+        assertThat(likes.get(kind)).isEqualTo(-2);
+
+        likes.add(kind, 1, Option.expiresAt(Instant.ofEpochSecond(1)));
+        assertThat(likes.get(kind)).isZero();
+        likes.add(kind, 1);
+        likes.delete(kind);
+
+        assertThat(likes.get(kind)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void open_ofAStoreWhereTheLastWriteWins_isRefused(String kind) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Records.open(dynamo(kind), "last", Player.NEW))
+                .withMessageContaining("lww");
+    }
+
+    @Test
+    void likes_twoThousandThroughThreeNodesAndTwoClients_areTwoThousand() throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(10);
+        try (DynamoClient second = connect()) {
+            List<Dynamo> writers = new ArrayList<>(cluster.nodes());
+            writers.addAll(List.of(client, second));
+            List<Callable<Object>> likes = IntStream.range(0, 2_000)
+                    .mapToObj(i -> Counters.open(writers.get(i % writers.size()), "likes"))
+                    .map(counters -> Executors.callable(() -> counters.add("post-7", 1)))
+                    .toList();
+
+            for (Future<Object> like : threads.invokeAll(likes)) {
+                like.get();
+            }
+
+            assertThat(Counters.open(client, "likes").get("post-7")).isEqualTo(2_000);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}
