@@ -57,8 +57,12 @@ public final class Stores {
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
         StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
-        TypedStore<?> store = opened.computeIfAbsent(
-                name, ignored -> new TypedStore<>(this, byName.apply(name, mode), name, codec, reconciler));
+        TypedStore<?> store = opened.get(name);
+        if (store == null) {
+            // A client waits for a node here, so the map must not be locked.
+            ByteStore bytes = byName.apply(name, mode);
+            store = opened.computeIfAbsent(name, ignored -> new TypedStore<>(this, bytes, name, codec, reconciler));
+        }
         if (store.codec != codec || store.reconciler != reconciler) {
             throw new IllegalStateException("store " + name
                     + " is open with another codec or reconciler; keep them in constants and pass the same objects");

@@ -42,7 +42,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
         try {
             connection.call("open " + store, KeyValueGrpc.getOpenMethod(), request);
         } catch (DynamoException e) {
-            LOG.debug("no node has checked the mode of store {}", store, e);
+            LOG.warn("no node has checked the mode of store {}, so its first request will: {}", store, e.getMessage());
         }
         return new RemoteByteStore(connection, store, request.getMode());
     }

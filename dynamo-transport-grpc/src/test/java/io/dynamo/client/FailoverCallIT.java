@@ -32,6 +32,7 @@ import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteId;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.WriteWindow;
+import io.dynamo.transport.grpc.CapturedLog;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -99,6 +100,16 @@ class FailoverCallIT {
         assertThat(first.getName().getRepeated()).isFalse();
         assertThat(second.getName().getRepeated()).isTrue();
         assertThat(second.getName().getId()).isEqualTo(first.getName().getId());
+    }
+
+    @Test
+    void opening_thatNoNodeAnswers_succeedsWithAWarning() {
+        nodes.forEach(ScriptedNode::close);
+        try (CapturedLog log = new CapturedLog("io.dynamo.client")) {
+            store();
+
+            assertThat(log.warnings()).anyMatch(line -> line.startsWith("no node has checked the mode of store s"));
+        }
     }
 
     @Test

@@ -187,10 +187,11 @@ public final class StoreDefinitions {
         }
     }
 
-    /** The first synced write to the store makes this durable too. */
+    /** Synced, as an engine need not make a buffered write durable with a later one from another thread. */
     private void persist(String name) {
-        meta.buffer(
+        meta.sync(
                 MetaKey.STORE.of(key(name, of(name))).put(new byte[0]),
+                () -> {},
                 failure -> runtime.schedule(RETRY_NANOS, () -> persist(name)));
     }
 

@@ -8,7 +8,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Captures log lines while it is open; those of the transport, unless another package is named. */
-final class CapturedLog extends Handler implements AutoCloseable {
+public final class CapturedLog extends Handler implements AutoCloseable {
 
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -18,7 +18,7 @@ final class CapturedLog extends Handler implements AutoCloseable {
         this("io.dynamo.transport.grpc");
     }
 
-    CapturedLog(String name) {
+    public CapturedLog(String name) {
         logger = Logger.getLogger(name);
         logger.addHandler(this);
     }
@@ -28,7 +28,7 @@ final class CapturedLog extends Handler implements AutoCloseable {
         return List.copyOf(lines);
     }
 
-    List<String> warnings() {
+    public List<String> warnings() {
         return List.copyOf(warnings);
     }
 

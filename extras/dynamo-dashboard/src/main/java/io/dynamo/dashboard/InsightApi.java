@@ -2,6 +2,7 @@ package io.dynamo.dashboard;
 
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterState;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
@@ -45,14 +46,17 @@ final class InsightApi {
     /** {@code GET /api/versions/{key}}. */
     Object versions(Context ctx) {
         String key = Input.key(ctx);
-        return histories
-                .view(key)
-                .orElseThrow(() -> Problem.notFound("no version is known of the key  " + Problem.shown(key)));
+        return histories.view(key).orElseThrow(() -> unknown(key));
     }
 
     /** {@code DELETE /api/versions/{key}}. */
     Object forget(Context ctx) {
-        return histories.forgetReplaced(Input.key(ctx));
+        String key = Input.key(ctx);
+        return histories.forgetReplaced(key).orElseThrow(() -> unknown(key));
+    }
+
+    private static ProblemException unknown(String key) {
+        return Problem.notFound("no version is known of the key " + Problem.shown(key));
     }
 
     /** {@code GET /api/gossip}. */

@@ -330,7 +330,7 @@ export class Cluster {
   }
 
   /** Forgets the versions of a key that no node holds. The stream tells all pages what is left. */
-  forget(key) { return ask("DELETE", `versions/${path(key)}`); }
+  forget(key) { return ask("DELETE", `versions/${path(key)}`).catch(unlessAbsent); }
 
   get(key, via) {
     const call = { method: "GET", path: `data/${path(key)}${via ? `?node=${via}` : ""}` };

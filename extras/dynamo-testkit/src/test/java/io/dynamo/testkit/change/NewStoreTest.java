@@ -10,6 +10,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.StoreView;
+import io.dynamo.spi.Durability;
 import io.dynamo.testkit.sim.VirtualHosts;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +71,17 @@ class NewStoreTest {
         }
 
         live.assertWhole();
+    }
+
+    @Test
+    void definition_ofAStoreWithoutWrites_isSyncedOnAllNodes() {
+        live.run(Duration.ofSeconds(10));
+        live.engines.values().forEach(engine -> engine.askedFor.clear());
+
+        orders("a", Reconciler.lastWriteWins());
+        live.run(Duration.ofMillis(100));
+
+        live.engines.forEach((id, engine) -> assertThat(engine.askedFor).as(id).containsOnly(Durability.SYNC));
     }
 
     @Test

@@ -20,8 +20,12 @@ class OneOfNTest {
 
     private static final List<String> ALL = List.of("a", "b", "c");
 
+    /** Returns a cluster whose nodes have synced the definition of the store. */
     private static TestCluster cluster() {
-        return TestCluster.of(3, "stores.notes.durability", "one-of-n");
+        TestCluster cluster = TestCluster.of(3, "stores.notes.durability", "one-of-n");
+        cluster.text("a");
+        cluster.time.run(TestCluster.SECOND);
+        return cluster;
     }
 
     private static Set<String> syncing(TestCluster cluster) {
