@@ -12,6 +12,7 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.Tombstones;
+import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -121,6 +122,7 @@ public final class AntiEntropy implements PartitionListener {
     /** Registers the handlers for the requests of other owners. */
     public void register(RequestHandlers handlers) {
         new TreeRequestHandler(this).register(handlers);
+        handlers.on(CompareOwnersRequest.class, new CompareOwnersHandler(scheduler)::serve);
     }
 
     /**

@@ -29,6 +29,11 @@ public record ExchangeResult(
         return state == State.EQUAL || state == State.COMPLETE || state == State.TAKEN;
     }
 
+    /** Returns whether each owner now has all versions that the other one had. */
+    boolean isComplete() {
+        return state == State.EQUAL || state == State.COMPLETE;
+    }
+
     /**
      * Returns whether the other owner has confirmed the partition: its count and Merkle root match this node's.
      *

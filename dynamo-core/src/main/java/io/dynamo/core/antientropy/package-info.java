@@ -21,7 +21,7 @@
  * <p>Three requests without an answer, or a refusal, end it as GIVEN_UP. {@code PartitionRecovery} repeats exchanges to
  * restore the data of a node that has lost its disk, or runs on an old copy of it. A new owner of a partition begins
  * with an exchange that copies whole ranges of records after the roots ({@code RangeCopy}), and is BUSY for the others
- * until then.
+ * until then. {@code RedundancyCheck} has all partitions compared once after a loss of data.
  *
  * <p>Start with {@link io.dynamo.core.antientropy.AntiEntropy}. May use {@code admission}, {@code peer}, {@code
  * replica}, {@code tombstone}, and the packages below them. Confined to lanes.

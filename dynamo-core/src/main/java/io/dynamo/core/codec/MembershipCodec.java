@@ -193,6 +193,7 @@ final class MembershipCodec {
                 .setShare(handshake.background().share())
                 .setWorking(handshake.background().isWorking())
                 .setCatchingUp(handshake.isCatchingUp())
+                .setCheckingRedundancy(handshake.isCheckingRedundancy())
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
                 .setWallMillis(handshake.wallMillis())
@@ -230,6 +231,7 @@ final class MembershipCodec {
                         map(in.getPurgeProgressList(), MembershipCodec::decode)),
                 new Handshake.Background(in.getShare() > 0 && in.getShare() <= 1 ? in.getShare() : 1, in.getWorking()),
                 in.getCatchingUp(),
+                in.getCheckingRedundancy(),
                 in.getClusterState(),
                 in.getCopying(),
                 in.getWallMillis(),

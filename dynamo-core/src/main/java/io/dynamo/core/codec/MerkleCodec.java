@@ -11,6 +11,8 @@ import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.merkle.PartitionSummary;
 import io.dynamo.core.merkle.TreeNodeId;
+import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
+import io.dynamo.core.wire.MerkleProtocol.CompareOwnersResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -117,7 +119,21 @@ final class MerkleCodec {
                             .setForgotten(wrap(compare.forgotten()))),
                     Wire.Envelope::getCompareRecordResponse,
                     in -> new CompareRecordResponse(
-                            set(in.getSet()), in.getWanted(), in.getPurged(), context(in.getForgotten()))));
+                            set(in.getSet()), in.getWanted(), in.getPurged(), context(in.getForgotten()))),
+            Row.of(
+                    MessageCase.COMPARE_OWNERS,
+                    CompareOwnersRequest.class,
+                    (out, compare) -> out.setCompareOwners(
+                            Wire.CompareOwnersRequest.newBuilder().setPartition(compare.partition())),
+                    Wire.Envelope::getCompareOwners,
+                    in -> new CompareOwnersRequest(in.getPartition())),
+            Row.of(
+                    MessageCase.COMPARE_OWNERS_RESPONSE,
+                    CompareOwnersResponse.class,
+                    (out, compare) -> out.setCompareOwnersResponse(
+                            Wire.CompareOwnersResponse.newBuilder().setComplete(compare.isComplete())),
+                    Wire.Envelope::getCompareOwnersResponse,
+                    in -> new CompareOwnersResponse(in.getComplete())));
 
     private MerkleCodec() {}
 

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +116,7 @@ public final class RecoveryState {
     private volatile Progress shown;
     private final AtomicReference<Progress> reached;
     private final AtomicBoolean isWriting = new AtomicBoolean();
+    private final AtomicInteger uncheckedLosses = new AtomicInteger();
     private volatile boolean isStored = true;
     private volatile boolean wasRolledBack;
     private volatile boolean isPaused;
@@ -133,6 +135,7 @@ public final class RecoveryState {
         this.shown = stored;
         this.wasRolledBack = stored.state() == State.ROLLED_BACK;
         this.reached = new AtomicReference<>(stored);
+        uncheckedLosses.set(wasRolledBack || stored.state() == State.DATA_LOST ? 1 : 0);
     }
 
     /**
@@ -260,6 +263,7 @@ public final class RecoveryState {
             all.or(before.partitions());
             Progress lost = new Progress(State.DATA_LOST, all).with(all);
             if (reached.compareAndSet(before, lost)) {
+                uncheckedLosses.incrementAndGet();
                 isStored = false;
                 shown = lost;
                 write();
@@ -282,6 +286,7 @@ public final class RecoveryState {
             }
             isStored = false;
             wasRolledBack = true;
+            uncheckedLosses.incrementAndGet();
             // Reject reads at once, before the state is on disk.
             shown = reached();
             write();
@@ -309,6 +314,7 @@ public final class RecoveryState {
     public void markDamagedAndPause(BitSet partitions, StorageEngine.Sink rebuilt) {
         isPaused = true;
         Progress damaged = Objects.requireNonNull(reached.updateAndGet(before -> before.damaged(partitions)));
+        uncheckedLosses.incrementAndGet();
         isStored = false;
         shown = damaged;
         write();
@@ -327,6 +333,16 @@ public final class RecoveryState {
      */
     public boolean wasRolledBack() {
         return wasRolledBack;
+    }
+
+    /** Returns the number of losses after which the owners have yet to compare all partitions. It is not stored. */
+    public int uncheckedLosses() {
+        return uncheckedLosses.get();
+    }
+
+    /** Records that the owners have compared all partitions after some losses. */
+    public void checked(int losses) {
+        uncheckedLosses.addAndGet(-losses);
     }
 
     /** Returns whether the latest state is on disk. */

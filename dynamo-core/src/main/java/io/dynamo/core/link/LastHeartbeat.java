@@ -15,18 +15,20 @@ record LastHeartbeat(
         long nanos,
         Handshake.Background background,
         boolean isCatchingUp,
+        boolean isCheckingRedundancy,
         int copying,
         long clusterState,
         long wallMillis,
         long storesDigest) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, 0, 0, 0, 0);
+    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, false, 0, 0, 0, 0);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
                 nanos,
                 heartbeat.background(),
                 heartbeat.isCatchingUp(),
+                heartbeat.isCheckingRedundancy(),
                 heartbeat.copying(),
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),

@@ -393,6 +393,11 @@ public final class PeerLink implements Peer {
     }
 
     @Override
+    public boolean isCheckingRedundancy() {
+        return last.isCheckingRedundancy();
+    }
+
+    @Override
     public int copying() {
         return isLinked() ? last.copying() : 0;
     }

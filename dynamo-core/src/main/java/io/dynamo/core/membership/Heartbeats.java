@@ -105,6 +105,7 @@ final class Heartbeats {
                 staleDiskDetector.state(isLinked),
                 background.get(),
                 !isLinked || isCatchingUp.getAsBoolean(),
+                services.recovery().uncheckedLosses() > 0,
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),

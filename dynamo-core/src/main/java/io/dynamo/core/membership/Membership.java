@@ -202,7 +202,8 @@ public final class Membership {
                     refuse(link, reason);
                 }
             }
-            if (!link.isSelf() && !link.isRemoved() && (sendsToAll || !link.isLinked() || link.isCatchingUp())) {
+            boolean isAwaited = !link.isLinked() || link.isCatchingUp() || link.isCheckingRedundancy();
+            if (!link.isSelf() && !link.isRemoved() && (sendsToAll || isAwaited)) {
                 link.sendUnlinked(heartbeats.regular(link));
             }
         }

@@ -129,8 +129,11 @@ final class NodeHealth {
         if (lanes.isCatchingUp()) {
             reasons.add("hands off writes that a returned member has missed");
         }
+        if (recovery.uncheckedLosses() > 0) {
+            reasons.add("has lost data, and waits until the owners have compared all partitions");
+        }
         for (Peer peer : membership.peers()) {
-            if (peer.isCatchingUp()) {
+            if (peer.isCatchingUp() || peer.isCheckingRedundancy()) {
                 reasons.add(peer.id()
                         + ": repairs or recovers data, or hands off writes that a returned member has missed");
             }

@@ -7,6 +7,7 @@ import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;
 import io.dynamo.core.antientropy.AntiEntropy;
+import io.dynamo.core.antientropy.RedundancyCheck;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PutPace;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -83,6 +85,9 @@ final class NodeLanes implements Lanes {
     private final List<NodeLane> lanes = new ArrayList<>();
     // When each member with pending hints or missed writes returned; kept until it has received them all.
     private final Map<String, Long> returned = new ConcurrentSkipListMap<>();
+    // The copy of its data on which each member was last linked; see Peer.copy().
+    private final Map<String, Integer> copies = new ConcurrentSkipListMap<>();
+    private final RedundancyCheck redundancy;
     private final boolean hasHints;
 
     /** Creates the lanes. {@code members} returns the node to which an actor belongs. */
@@ -107,6 +112,7 @@ final class NodeLanes implements Lanes {
         for (int number = 0; number < count; number++) {
             lanes.add(lane(number, limit, caches.get(), members));
         }
+        this.redundancy = new RedundancyCheck(lanes.get(0).services());
         partitionsIn(KeySpace.WRITE_IDS)
                 .forEach(partition -> of(partition).data().replica().mayRememberIn(partition));
         List<Integer> withHints = partitionsIn(KeySpace.HINTS);
@@ -326,6 +332,7 @@ final class NodeLanes implements Lanes {
     /** Starts recovery after data loss: copies missing data of all incomplete partitions from their other owners. */
     void startRecovery() {
         onEach(lane -> lane.antiEntropy().recover());
+        redundancy.begin();
     }
 
     /** Returns the members with which an incomplete partition still has to be compared. */
@@ -367,10 +374,19 @@ final class NodeLanes implements Lanes {
         return all;
     }
 
-    /** Starts delivering the hints and missed writes of a member that answers again. */
+    /**
+     * Starts delivering the hints and missed writes of a member that answers again. If it has lost its data, any hint may
+     * be the last copy of a write: then those for all members are due.
+     */
     void returned(Peer member) {
+        int copy = member.copy();
+        boolean hasLostData = copy != Objects.requireNonNullElse(copies.put(member.id(), copy), 0);
+        (hasLostData ? List.of(links.routing().members()) : List.of(member)).forEach(this::handOffTo);
+    }
+
+    private void handOffTo(Peer member) {
         long now = node.runtime().wallMillis();
-        if (hints.isAnyFor(member.id(), now)) {
+        if (member.isLinked() && hints.isAnyFor(member.id(), now)) {
             returned.put(member.id(), now);
             onEach(lane -> lane.handoff().returned(member));
         }
@@ -413,6 +429,7 @@ final class NodeLanes implements Lanes {
      * Stops background work, and waits until no lane has pending requests. Requests that are left at the deadline fail.
      */
     void drain(long deadlineNanos, Runnable done) {
+        redundancy.close();
         AtomicInteger pending = new AtomicInteger();
         Runnable counted = countdown(lanes.size(), () -> {
             if (pending.get() == 0 || node.runtime().nanoTime() >= deadlineNanos) {

@@ -114,6 +114,11 @@ public interface Peer {
         return false;
     }
 
+    /** Returns whether writes that the peer has lost may have only one copy, as of its last heartbeat. */
+    default boolean isCheckingRedundancy() {
+        return false;
+    }
+
     /** Returns how many partitions the peer has yet to copy, as of its last heartbeat; 0 for this node itself. */
     default int copying() {
         return 0;

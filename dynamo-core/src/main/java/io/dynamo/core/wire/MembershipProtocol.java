@@ -26,6 +26,7 @@ public final class MembershipProtocol {
      * @param background the load of the sender, which limits background work on all nodes
      * @param isCatchingUp whether data would be at risk if another node stopped now: the sender has data to recover, missed
      *     writes of a returned member to hand off, or no link to the receiver yet
+     * @param isCheckingRedundancy whether the sender has lost data, and the owners have yet to compare all partitions
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param wallMillis the time on the sender's wall clock
      * @param address the address at which others reach the sender; null in state 0 of a preset cluster
@@ -41,6 +42,7 @@ public final class MembershipProtocol {
             DirectoryState state,
             Background background,
             boolean isCatchingUp,
+            boolean isCheckingRedundancy,
             long clusterState,
             int copying,
             long wallMillis,
@@ -49,7 +51,7 @@ public final class MembershipProtocol {
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 13;
+        public static final int PROTOCOL = 14;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.

@@ -181,4 +181,14 @@ public final class MerkleProtocol {
             return new CompareRecordResponse(VersionSet.EMPTY, false, forgotten.isEmpty(), forgotten);
         }
     }
+
+    /** Asks an owner to compare a partition with all its other owners now. */
+    public record CompareOwnersRequest(int partition) implements Message.PartitionRequest {}
+
+    /**
+     * Reports that the exchanges with the other owners have ended.
+     *
+     * @param isComplete whether each of them has repaired both replicas
+     */
+    public record CompareOwnersResponse(boolean isComplete) implements Message.Response {}
 }

@@ -35,6 +35,7 @@ public sealed interface Message {
             permits StoreRequest,
                     MembershipProtocol.ProbeRequest,
                     MerkleProtocol.CompareTreesRequest,
+                    MerkleProtocol.CompareOwnersRequest,
                     TransferProtocol.SizeRequest {
         int partition();
     }
@@ -61,6 +62,7 @@ public sealed interface Message {
                     MerkleProtocol.SubtreesResponse,
                     MerkleProtocol.LeafResponse,
                     MerkleProtocol.CompareRecordResponse,
+                    MerkleProtocol.CompareOwnersResponse,
                     TransferProtocol.RangeResponse,
                     TransferProtocol.SizeResponse,
                     PurgeProtocol.PurgeResponse {}

@@ -36,6 +36,8 @@ import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
+import io.dynamo.core.wire.MerkleProtocol.CompareOwnersRequest;
+import io.dynamo.core.wire.MerkleProtocol.CompareOwnersResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -111,6 +113,7 @@ class MessageCodecTest {
             0,
             Handshake.DirectoryState.started(0),
             Handshake.Background.NONE,
+            false,
             false,
             0,
             0,
@@ -226,6 +229,7 @@ class MessageCodecTest {
                         Handshake.DirectoryState.started(0),
                         Handshake.Background.NONE,
                         true,
+                        true,
                         0,
                         0,
                         0,
@@ -253,6 +257,7 @@ class MessageCodecTest {
                 state,
                 Handshake.Background.NONE,
                 false,
+                false,
                 7,
                 12,
                 0,
@@ -270,6 +275,7 @@ class MessageCodecTest {
                 0,
                 state,
                 Handshake.Background.NONE,
+                false,
                 false,
                 0,
                 0,
@@ -292,6 +298,7 @@ class MessageCodecTest {
                         Handshake.DirectoryState.started(0),
                         Handshake.Background.NONE,
                         false,
+                        false,
                         0,
                         0,
                         0,
@@ -306,6 +313,7 @@ class MessageCodecTest {
                         0,
                         Handshake.DirectoryState.started(1_700_000_000_000L),
                         new Handshake.Background(1.0 / 32, true),
+                        false,
                         false,
                         0,
                         0,
@@ -354,7 +362,9 @@ class MessageCodecTest {
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new Greeting(new Address("host", 7101)),
                 new SizeRequest(255),
-                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000)), 5_000_000));
+                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000)), 5_000_000),
+                new CompareOwnersRequest(255),
+                new CompareOwnersResponse(true));
     }
 
     private static List<Message> ofTrees() {

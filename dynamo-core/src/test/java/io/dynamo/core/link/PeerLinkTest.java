@@ -44,6 +44,7 @@ class PeerLinkTest {
                 Handshake.DirectoryState.started(0),
                 Handshake.Background.NONE,
                 false,
+                false,
                 0,
                 0,
                 0,
