@@ -1,9 +1,12 @@
 package io.dynamo.api;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes a store without blocking: the operations of {@link Store}, returning {@link CompletionStage}s.
@@ -61,4 +64,23 @@ public interface AsyncStore<V> {
 
     /** Lists all keys of the store; see {@link Store#keys}. */
     CompletionStage<List<String>> keys(Option... options);
+
+    /**
+     * Reads the first entries whose keys begin with a prefix; see {@link Store#scan}. Continue with {@link Option#after}.
+     *
+     * @param limit the most entries to return, at least 1
+     * @return the entries; fewer than the limit only at the end of the scan
+     */
+    CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options);
+
+    /** Reads many keys; see {@link Store#getAll}. */
+    CompletionStage<BulkReadResult<V>> getAll(Collection<String> keys, Option... options);
+
+    /**
+     * Writes many entries; see {@link Store#putAll}.
+     *
+     * @param entries read lazily on callback threads, one at a time
+     */
+    CompletionStage<BulkWriteResult> putAll(
+            Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
 }

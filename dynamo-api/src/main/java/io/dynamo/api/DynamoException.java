@@ -48,7 +48,7 @@ public abstract sealed class DynamoException extends RuntimeException
     /**
      * Returns whether the write may have been applied.
      *
-     * @return the outcome; {@link Outcome#NOT_APPLIED} forevery failed read
+     * @return the outcome; {@link Outcome#NOT_APPLIED} for every failed read
      */
     public final Outcome outcome() {
         return outcome;
@@ -57,7 +57,7 @@ public abstract sealed class DynamoException extends RuntimeException
     /**
      * Returns the id of the failed write. Retry with {@link Option#retryOf} to settle its outcome without writing twice.
      *
-     * @return the id; always present if the outcome of a write is {@link Outcome#UNKNOWN}, and empty for a read
+     * @return the id; always present if the outcome of a single write is {@link Outcome#UNKNOWN}, and empty for a read
      */
     public final Optional<WriteId> writeId() {
         return Optional.ofNullable(writeId);

@@ -152,6 +152,15 @@ public sealed interface Option {
         return new Id(id, false);
     }
 
+    /**
+     * Continues a {@linkplain Store#scan scan} after a key, in the order of that scan.
+     *
+     * @param key a key that begins with the scan's prefix, usually that of the last entry read; it need not exist
+     */
+    static Option after(String key) {
+        return new After(key);
+    }
+
     /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
     static Option trace() {
         return Flag.TRACE;
@@ -271,6 +280,20 @@ public sealed interface Option {
         /** Refuses null. */
         public Id {
             Objects.requireNonNull(id, "id");
+        }
+    }
+
+    /**
+     * Continues a scan.
+     *
+     * @param key the key after which the scan begins
+     */
+    record After(String key) implements Option {
+        /** Refuses null and the empty key. */
+        public After {
+            if (Objects.requireNonNull(key, "key").isEmpty()) {
+                throw new IllegalArgumentException("after is empty; allowed: a key that begins with the prefix");
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.dynamo.api;
 
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -81,13 +83,56 @@ public interface Store<V> {
 
     /**
      * Lists all keys of this store in the whole cluster that have a value, each once, in no particular order. Scans
-     * every partition on R replicas.
+     * every partition on R primaries, as {@link #scan} does, but reads values only where a key may be deleted or expired.
      *
      * @return the keys, read lazily; close the stream after use
      * @throws QuorumException while reading, if a part of the cluster is unreachable; a partial list never looks
      *     complete
      */
     Stream<String> keys(Option... options);
+
+    /**
+     * Reads the entries whose keys begin with a prefix, each once, page by page. The timeout applies to each page.
+     *
+     * <p>Keys that begin with the same <i>group</i> in braces, such as <code>{alice}</code>, share a partition. If the
+     * prefix begins with a whole group, the entries come in the order of their keys' UTF-8 bytes, and a page costs one
+     * request. Any other prefix visits every partition, in an order that is fixed but means nothing. Braces that are
+     * empty, not closed or not at the start are ordinary characters.
+     *
+     * <p>A scan is no snapshot: it may or may not show a write that runs beside it. It asks R primaries and no
+     * fallbacks, so it may miss a write that still waits as a hint.
+     *
+     * @param prefix the beginning of the keys; empty for the whole store
+     * @param options {@link Option#after} continues an earlier scan
+     * @return the entries that have a value, read lazily
+     * @throws QuorumException while reading, if a partition has too few primaries; a partial scan never looks complete
+     * @throws ValueException while reading, at an entry that the codec cannot read
+     */
+    Stream<Entry<V>> scan(String prefix, Option... options);
+
+    /**
+     * Reads many keys at once. It holds itself back, retries and fails as {@link #putAll} does.
+     *
+     * @param options the options of each read
+     * @return the reads, and the keys that failed
+     */
+    BulkReadResult<V> getAll(Collection<String> keys, Option... options);
+
+    /**
+     * Writes many entries as fast as the cluster takes them, each as {@link #put(String, Object, Option...)} does. So a
+     * second run makes no siblings, and of two entries with one key the later wins. It is not atomic.
+     *
+     * <p>It keeps up to 128 writes in flight, and fewer when nodes are overloaded. A key that gets no quorum or no answer
+     * is tried once more. A key fails for overload only after ten seconds in which no key succeeded.
+     *
+     * <p>An entry that is not valid, or an exception of the stream, ends the call with that exception, once the writes in
+     * flight have ended. An interrupt ends it at once with {@link UnavailableException}. Earlier entries may be stored.
+     *
+     * @param entries read lazily on the calling thread, and not closed
+     * @param options the options of each write
+     * @return how many entries were written, and the keys that failed. Check it: a failed key throws nothing
+     */
+    BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
 
     /** {@return the same store with operations that do not block} */
     AsyncStore<V> async();

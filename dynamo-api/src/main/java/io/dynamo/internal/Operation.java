@@ -42,7 +42,7 @@ class Operation<R> {
     private final long startNanos;
     private boolean isAsync;
 
-    /** Checks key and options; nothing is sent yet. The key of a listing is empty. */
+    /** Checks key and options; nothing is sent yet. The key of a listing is empty, that of a scan is its prefix. */
     Operation(Stores stores, ByteStore bytes, String store, Verb verb, String key, RequestOptions options) {
         this.stores = stores;
         this.bytes = bytes;
@@ -50,16 +50,23 @@ class Operation<R> {
         this.verb = verb;
         this.key = key;
         this.options = options;
-        this.timeoutNanos = bytes.timeoutNanos(options, verb != Verb.GET && verb != Verb.KEYS);
+        this.timeoutNanos = bytes.timeoutNanos(options, verb != Verb.GET && verb != Verb.KEYS && verb != Verb.SCAN);
         this.startNanos = stores.runtime.nanoTime();
         this.unconfirmed =
                 options.id() != null && options.id().repeated() ? options.id().id() : null;
-        if (verb != Verb.KEYS) {
-            checkKey();
+        if (!key.isEmpty() || verb != Verb.KEYS && verb != Verb.SCAN) {
+            checkKey(key);
+        }
+        if (!options.after().isEmpty()) {
+            checkKey(options.after());
+            if (!options.after().startsWith(key)) {
+                throw new IllegalArgumentException(
+                        "after = " + options.after() + "; allowed: a key that begins with the prefix " + key);
+            }
         }
     }
 
-    private void checkKey() {
+    private void checkKey(String key) {
         // UTF-8 replaces half a surrogate pair by '?', so that two different keys would become one.
         boolean isText = true;
         for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {

@@ -5,6 +5,7 @@ import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Counts the requests of remote clients like the node's own operations, and answers them off the node's threads. */
 record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteStore {
@@ -16,9 +17,7 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
 
     @Override
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
-        Operation<Siblings> get = new Operation<>(stores, bytes, name, Verb.GET, key, options);
-        return get.start(
-                () -> Step.await(bytes.get(key, options, leftNanos), Step.Done::new), stores.runtime.answers());
+        return read(Verb.GET, key, options, () -> bytes.get(key, options, leftNanos));
     }
 
     @Override
@@ -34,10 +33,19 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
     }
 
     @Override
-    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
-        Operation<KeyPage> keys = new Operation<>(stores, bytes, name, Verb.KEYS, "", options);
-        return keys.start(
-                () -> Step.await(bytes.keys(page, options, leftNanos), Step.Done::new), stores.runtime.answers());
+    public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.KEYS, "", options, () -> bytes.keys(page, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.SCAN, prefix, options, () -> bytes.scan(prefix, page, options, leftNanos));
+    }
+
+    private <T> CompletableFuture<T> read(
+            Verb verb, String key, RequestOptions options, Supplier<CompletableFuture<T>> request) {
+        Operation<T> read = new Operation<>(stores, bytes, name, verb, key, options);
+        return read.start(() -> Step.await(request.get(), Step.Done::new), stores.runtime.answers());
     }
 
     @Override

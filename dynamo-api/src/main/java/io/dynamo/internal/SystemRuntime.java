@@ -4,6 +4,7 @@ import io.dynamo.spi.NodeRuntime;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -92,6 +93,12 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
             return delayNanos;
         }
         return delayNanos + Math.floorMod(-(nowNanos + delayNanos), TICK_NANOS);
+    }
+
+    @Override
+    public CompletableFuture<Void> delay(long delayNanos) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, answers));
     }
 
     @Override

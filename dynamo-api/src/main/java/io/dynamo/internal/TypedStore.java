@@ -1,35 +1,35 @@
 package io.dynamo.internal;
 
 import io.dynamo.api.AsyncStore;
+import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.ByteStore.KeyPage;
+import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Store} and its asynchronous view on a {@link ByteStore}. Thread: any. */
 final class TypedStore<V> implements Store<V> {
-    private static final byte[] FIRST_PAGE = {};
 
     final Stores stores;
     final ByteStore bytes;
@@ -89,27 +89,28 @@ final class TypedStore<V> implements Store<V> {
                 .block();
     }
 
-    /** Each page is an operation of its own, as the caller may ask for the next one late or never. */
     @Override
     public Stream<String> keys(Option... options) {
         required("", options);
-        RequestOptions given = RequestOptions.of(Verb.KEYS, options);
-        Spliterator<List<String>> pages = new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.NONNULL) {
-            private @Nullable KeyPage last;
+        return Pages.ofKeys(this, options).stream();
+    }
 
-            @Override
-            public boolean tryAdvance(Consumer<? super List<String>> action) {
-                if (last != null && last.next().length == 0) {
-                    return false;
-                }
-                byte[] start = last == null ? FIRST_PAGE : last.next();
-                Operation<KeyPage> page = new Operation<>(stores, bytes, name, Verb.KEYS, "", given);
-                last = page.call(() -> Step.await(bytes.keys(start, given, page.timeoutNanos), Step.Done::new));
-                action.accept(last.keys());
-                return true;
-            }
-        };
-        return StreamSupport.stream(pages, false).flatMap(List::stream);
+    @Override
+    public Stream<Entry<V>> scan(String prefix, Option... options) {
+        required(Objects.requireNonNull(prefix, "prefix"), options);
+        return Pages.ofScan(this, prefix, options).stream().map(this::entry);
+    }
+
+    @Override
+    public BulkReadResult<V> getAll(Collection<String> keys, Option... options) {
+        return BulkCall.getAll(this, required(keys, options), options).block();
+    }
+
+    @Override
+    public BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+        required("", options);
+        return BulkCall.putAll(this, Objects.requireNonNull(entries, "entries"), options)
+                .block();
     }
 
     @Override
@@ -154,20 +155,27 @@ final class TypedStore<V> implements Store<V> {
         return new Call<>(update, update::first);
     }
 
-    private Call<List<String>> list(Option... options) {
-        Operation<List<String>> list = operation(Verb.KEYS, "", options);
-        return new Call<>(list, () -> listFrom(FIRST_PAGE, list, new ArrayList<>()));
+    private static <T, E> Call<List<E>> list(Pages<T> pages, int limit, Function<T, E> convert) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit = " + limit + "; allowed: at least 1");
+        }
+        Operation<List<E>> list = pages.operation();
+        return new Call<>(list, () -> pages.collect(list, limit, convert));
     }
 
-    private Step<List<String>> listFrom(byte[] start, Operation<?> list, List<String> all) {
-        return Step.await(bytes.keys(start, list.options, list.timeoutNanos), page -> {
-            all.addAll(page.keys());
-            return page.next().length == 0 ? new Step.Done<>(all) : listFrom(page.next(), list, all);
-        });
+    private Entry<V> entry(Scanned found) {
+        return new Entry<>(found.key(), new TypedReadResult<>(this, found.key(), found.read()));
     }
 
     byte[] encode(V value) {
         return Objects.requireNonNull(codec.encode(value), "a codec must not return null");
+    }
+
+    private static List<String> required(Collection<String> keys, Option... options) {
+        required("", options);
+        return Objects.requireNonNull(keys, "keys").stream()
+                .map(key -> Objects.requireNonNull(key, "keys"))
+                .toList();
     }
 
     private static String required(String key, Context context, Option... options) {
@@ -225,7 +233,27 @@ final class TypedStore<V> implements Store<V> {
         @Override
         public CompletionStage<List<String>> keys(Option... options) {
             required("", options);
-            return start(() -> list(options));
+            return start(() -> list(Pages.ofKeys(TypedStore.this, options), Integer.MAX_VALUE, key -> key));
+        }
+
+        @Override
+        public CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options) {
+            required(Objects.requireNonNull(prefix, "prefix"), options);
+            return start(() -> list(Pages.ofScan(TypedStore.this, prefix, options), limit, TypedStore.this::entry));
+        }
+
+        @Override
+        public CompletionStage<BulkReadResult<V>> getAll(Collection<String> keys, Option... options) {
+            List<String> given = required(keys, options);
+            return BulkCall.start(() -> BulkCall.getAll(TypedStore.this, given, options));
+        }
+
+        @Override
+        public CompletionStage<BulkWriteResult> putAll(
+                Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+            required("", options);
+            Objects.requireNonNull(entries, "entries");
+            return BulkCall.start(() -> BulkCall.putAll(TypedStore.this, entries, options));
         }
 
         private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {

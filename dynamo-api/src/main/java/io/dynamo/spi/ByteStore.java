@@ -54,11 +54,20 @@ public interface ByteStore {
     /**
      * Lists one page of the keys, over the whole cluster.
      *
-     * @param page empty for the first page, then {@link KeyPage#next()} of the previous one
+     * @param page empty for the first page, then {@link Page#next()} of the previous one
      * @param leftNanos the remaining timeout
      * @return the page; fails if a part of the cluster is unreachable
      */
-    CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos);
+    CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos);
+
+    /**
+     * Reads one page of the entries whose keys begin with a prefix; see {@link io.dynamo.api.Store#scan}.
+     *
+     * @param page empty for the first page, then {@link Page#next()} of the previous one
+     * @param leftNanos the remaining timeout
+     * @return the page; fails if a partition has too few replicas
+     */
+    CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos);
 
     /**
      * A put or a delete.
@@ -134,13 +143,21 @@ public interface ByteStore {
             Trace trace) {}
 
     /**
-     * One page of a store's keys.
+     * A key that a scan has found.
      *
-     * @param keys the keys that have a value
+     * @param key the key
+     * @param read its values, at least one
+     */
+    record Scanned(String key, Siblings read) {}
+
+    /**
+     * One page of a listing or a scan.
+     *
+     * @param items one for each key that has a value; may be empty although more pages follow
      * @param next the start of the next page; empty after the last page
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record KeyPage(List<String> keys, byte[] next) {}
+    record Page<T>(List<T> items, byte[] next) {}
 
     /**
      * The result of a read from every member.

@@ -1,5 +1,6 @@
 package io.dynamo.spi;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -28,6 +29,17 @@ public interface NodeRuntime {
      * @return a handle that cancels the task
      */
     Cancellable schedule(long delayNanos, Runnable task);
+
+    /**
+     * Returns a future that completes after a delay. Unlike a scheduled task, it also does so if the node closes.
+     *
+     * @param delayNanos the delay in nanoseconds
+     */
+    default CompletableFuture<Void> delay(long delayNanos) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        schedule(delayNanos, () -> over.complete(null));
+        return over;
+    }
 
     /**
      * Returns a time that never goes back. For all timeouts.

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param pr how many of them must come from primaries
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
+ * @param after the key after which a scan begins; empty to begin at the start
  * @param w the acknowledgements that a write needs
  * @param pw how many of them must come from primaries
  * @param durable how many of them must be synced to disk
@@ -31,6 +32,7 @@ public record RequestOptions(
         @Nullable Integer pr,
         boolean askAll,
         Context session,
+        String after,
         @Nullable Integer w,
         @Nullable Integer pw,
         @Nullable Integer durable,
@@ -50,6 +52,12 @@ public record RequestOptions(
         GET("get", "r pr askAll session trace"),
         /** Lists keys. */
         KEYS("keys", "r pr askAll"),
+        /** Reads the entries with a prefix. */
+        SCAN("scan", "r pr askAll after"),
+        /** Reads many keys. */
+        GET_ALL("getAll", "r pr askAll"),
+        /** Replaces the values of many keys. */
+        PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
         /** Writes with a context. */
         PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires"),
         /** Deletes with a context. */
@@ -131,6 +139,7 @@ public record RequestOptions(
                 count(given.get("pr")),
                 given.containsKey("askAll"),
                 given.get("session") instanceof Option.Session session ? session.seen() : Context.none(),
+                given.get("after") instanceof Option.After after ? after.key() : "",
                 count(given.get("w")),
                 count(given.get("pw")),
                 count(given.get("durable")),
@@ -174,6 +183,8 @@ public record RequestOptions(
             return "expiresAfter";
         } else if (option instanceof Option.End) {
             return "expiresAt";
+        } else if (option instanceof Option.After) {
+            return "after";
         }
         return option instanceof Option.Session ? "session" : "profile";
     }

@@ -16,11 +16,15 @@ import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ScanRequest;
+import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.KeyGroups;
 import io.dynamo.spi.RequestOptions;
 import io.grpc.MethodDescriptor;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -141,7 +145,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
     }
 
     @Override
-    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
+    public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
         KeysRequest request = KeysRequest.newBuilder()
                 .setCluster(connection.ring().cluster())
                 .setStore(store)
@@ -159,7 +163,33 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
                 false);
         return connection
                 .askAny(keys, KeysResponse::getRing)
-                .thenApply(response -> new KeyPage(
+                .thenApply(response -> new Page<>(
                         response.getKeysList(), response.getNextPage().toByteArray()));
+    }
+
+    @Override
+    public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        ScanRequest request = ScanRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setMode(mode)
+                .setPrefix(prefix)
+                .setAfter(options.after())
+                .setPage(ByteString.copyFrom(page))
+                .setOptions(OptionMapper.read(options))
+                .build();
+        // The page of a group is one request to its owners, like a get.
+        boolean isGroup = KeyGroups.of(prefix.getBytes(StandardCharsets.UTF_8)) != null;
+        Operation<ScanRequest, ScanResponse> scan = new Operation<>(
+                "scan " + store + "/" + prefix,
+                KeyValueGrpc.getScanMethod(),
+                repeated -> request,
+                null,
+                Duration.ofNanos(leftNanos),
+                isGroup);
+        return (isGroup
+                        ? connection.ask(scan, prefix, false, ScanResponse::getRing)
+                        : connection.askAny(scan, ScanResponse::getRing))
+                .thenApply(ApiMapper::page);
     }
 }

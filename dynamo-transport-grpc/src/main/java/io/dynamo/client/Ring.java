@@ -3,10 +3,12 @@ package io.dynamo.client;
 import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.KeyGroups;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The placement of a cluster as a client knows it (Dynamo §6.4). Immutable.
@@ -37,7 +39,8 @@ record Ring(long digest, List<Address> members, List<List<Address>> partitions) 
     }
 
     private int partition(String key) {
-        byte[] hash = md5().digest(key.getBytes(StandardCharsets.UTF_8));
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        byte[] hash = md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
         long position = 0;
         for (int i = 0; i < Long.BYTES; i++) {
             position = (position << Byte.SIZE) | (hash[i] & 0xff);

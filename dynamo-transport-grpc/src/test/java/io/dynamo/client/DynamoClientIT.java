@@ -21,6 +21,7 @@ import io.dynamo.testkit.contract.NullArguments;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,12 +66,24 @@ class DynamoClientIT {
     @Test
     void allMethods_refuseNull_withTheParametersName() {
         Map<Class<?>, Object> samples = Map.of(
-                String.class, "k",
-                Object.class, "value",
-                Context.class, Context.none(),
-                Codec.class, Codec.utf8(),
-                Reconciler.class, Reconciler.siblings(),
-                UnaryOperator.class, UnaryOperator.identity());
+                String.class,
+                "k",
+                Object.class,
+                "value",
+                int.class,
+                1,
+                Collection.class,
+                List.of(),
+                Stream.class,
+                Stream.empty(),
+                Context.class,
+                Context.none(),
+                Codec.class,
+                Codec.utf8(),
+                Reconciler.class,
+                Reconciler.siblings(),
+                UnaryOperator.class,
+                UnaryOperator.identity());
         Store<String> store = texts("nulls");
         assertThat(NullArguments.notRefused(Store.class, store, samples)).isEmpty();
         assertThat(NullArguments.notRefused(AsyncStore.class, store.async(), samples))

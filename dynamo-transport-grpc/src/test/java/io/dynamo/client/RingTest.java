@@ -6,7 +6,9 @@ import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.RingResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class RingTest {
@@ -27,7 +29,10 @@ class RingTest {
         for (int partitions : new int[] {1, 3, 8, 100, 256, 1000}) {
             Ring ring = ring(partitions);
             for (int i = 0; i < 2_000; i++) {
-                String key = Long.toString(random.nextLong(), 36);
+                // Groups, and braces that make none.
+                String key = random.ints(6, 0, 5)
+                        .mapToObj(List.of("{", "}", "ü", "b", "k" + i)::get)
+                        .collect(Collectors.joining());
                 int expected = io.dynamo.core.ring.Ring.partition(
                         io.dynamo.core.ring.Ring.position(key.getBytes(StandardCharsets.UTF_8)), partitions);
                 assertThat(ring.preferenceList(key).get(0).port()).isEqualTo(expected);

@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -77,7 +78,7 @@ final class MerkleTreeBuild {
         } else if (isStaged.test(key)) {
             skipped.add(key);
         } else {
-            tree(key.store()).change(key.treePosition(), Digest.NONE, Digest.parse(digest));
+            tree(key.store()).change(key.treePosition(), Digest.NONE, StoredDigest.digest(digest));
         }
     }
 

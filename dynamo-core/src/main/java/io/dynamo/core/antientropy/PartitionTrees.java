@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.CommitParticipant;
@@ -66,7 +67,7 @@ public final class PartitionTrees implements CommitParticipant {
         if (digest.equals(Digest.NONE)) {
             batch.writes().delete(KeySpace.MERKLE, key.treeKey());
         } else {
-            batch.writes().put(KeySpace.MERKLE, key.treeKey(), digest.bytes());
+            batch.writes().put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(digest, after.set()));
         }
         Digest old = before.digest(key, sha);
         batch.follow(hasFailed -> {
@@ -178,7 +179,7 @@ public final class PartitionTrees implements CommitParticipant {
                     return new Page(leaves, true);
                 }
                 Map.Entry<byte[], byte[]> entry = scan.next();
-                leaves.add(new Leaf(StoredKey.ofTreeKey(entry.getKey()), Digest.parse(entry.getValue())));
+                leaves.add(new Leaf(StoredKey.ofTreeKey(entry.getKey()), StoredDigest.digest(entry.getValue())));
             }
         }
         return new Page(leaves, false);
@@ -197,7 +198,7 @@ public final class PartitionTrees implements CommitParticipant {
         }
         byte[] found = engine.get(KeySpace.MERKLE, key.treeKey());
         Digest real = durable.isEmpty() ? Digest.NONE : Digest.of(key.bytes(), durable);
-        if (real.equals(found == null ? Digest.NONE : Digest.parse(found))) {
+        if (real.equals(found == null ? Digest.NONE : StoredDigest.digest(found))) {
             return;
         }
         LOG.warn("the stored digest of {} did not match its record; it was recomputed", key);
@@ -205,7 +206,7 @@ public final class PartitionTrees implements CommitParticipant {
         engine.write(
                 real.equals(Digest.NONE)
                         ? batch.delete(KeySpace.MERKLE, key.treeKey())
-                        : batch.put(KeySpace.MERKLE, key.treeKey(), real.bytes()),
+                        : batch.put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(real, durable)),
                 Durability.BUFFERED,
                 ignored -> {});
         partitions.remove(key.partition());

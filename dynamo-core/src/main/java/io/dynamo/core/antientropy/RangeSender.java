@@ -62,8 +62,7 @@ final class RangeSender {
 
     private void findKeys() {
         byte[] prefix = StoredKey.storeRange(request.store(), request.partition());
-        byte[] first = Arrays.copyOf(prefix, prefix.length + request.from().length);
-        System.arraycopy(request.from(), 0, first, prefix.length, request.from().length);
+        byte[] first = StoredKey.join(request.store(), request.partition(), request.from());
         StorageEngine engine = antiEntropy.services.engine();
         long bytes = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.RECORDS, first, StoredKey.endOf(prefix))) {

@@ -19,18 +19,18 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Expiry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes the messages of gets, puts and key listings. */
+/** Encodes the messages of gets, puts and scans. */
 final class ReplicaCodec {
 
     // The index in this list is the number in the protocol: append, never reorder.
@@ -43,6 +43,7 @@ final class ReplicaCodec {
             ReplicaAnswer.Status.FAILED,
             ReplicaAnswer.Status.UNREACHABLE,
             ReplicaAnswer.Status.NO_ANSWER);
+    private static final List<ScanRequest.Detail> DETAILS = List.of(ScanRequest.Detail.values());
     private static final List<Rejection.Reason> REASONS = List.of(Rejection.Reason.values());
     private static final List<CoordinatePutResponse.Failure> FAILURES = List.of(CoordinatePutResponse.Failure.values());
 
@@ -118,24 +119,29 @@ final class ReplicaCodec {
                             dot(in.getDot()),
                             in.getTimestamp())),
             Row.of(
-                    MessageCase.LIST_KEYS,
-                    ListKeysRequest.class,
-                    (out, list) -> out.setListKeys(Wire.ListKeysRequest.newBuilder()
+                    MessageCase.SCAN,
+                    ScanRequest.class,
+                    (out, list) -> out.setScan(Wire.ScanRequest.newBuilder()
                             .setStore(list.store())
                             .setPartition(list.partition())
                             .setAfter(wrap(list.after()))
-                            .setLimit(list.limit())),
-                    Wire.Envelope::getListKeys,
-                    in -> new ListKeysRequest(
-                            in.getStore(), in.getPartition(), in.getAfter().toByteArray(), in.getLimit())),
+                            .setPrefix(wrap(list.prefix()))
+                            .setDetail(DETAILS.indexOf(list.detail()))),
+                    Wire.Envelope::getScan,
+                    in -> new ScanRequest(
+                            in.getStore(),
+                            in.getPartition(),
+                            in.getPrefix().toByteArray(),
+                            in.getAfter().toByteArray(),
+                            byNumber(DETAILS, in.getDetail(), ScanRequest.Detail.VALUES))),
             Row.of(
-                    MessageCase.LIST_KEYS_RESPONSE,
-                    ListKeysResponse.class,
-                    (out, list) -> out.setListKeysResponse(Wire.ListKeysResponse.newBuilder()
+                    MessageCase.SCAN_RESPONSE,
+                    ScanResponse.class,
+                    (out, list) -> out.setScanResponse(Wire.ScanResponse.newBuilder()
                             .addAllEntries(map(list.entries(), ReplicaCodec::encode))
                             .setMore(list.more())),
-                    Wire.Envelope::getListKeysResponse,
-                    in -> new ListKeysResponse(map(in.getEntriesList(), ReplicaCodec::decode), in.getMore())),
+                    Wire.Envelope::getScanResponse,
+                    in -> new ScanResponse(map(in.getEntriesList(), ReplicaCodec::decode), in.getMore())),
             Row.of(
                     MessageCase.REJECTION,
                     Rejection.class,
@@ -219,15 +225,16 @@ final class ReplicaCodec {
                 in.getDetail());
     }
 
-    private static Wire.KeyEntry encode(ListKeysResponse.Entry entry) {
+    private static Wire.KeyEntry encode(ScanResponse.Entry entry) {
         return Wire.KeyEntry.newBuilder()
                 .setKey(wrap(entry.key()))
-                .setSet(wrap(entry.set()))
+                .setSet(entry.set().map(set -> wrap(set)).orElse(ByteString.EMPTY))
                 .build();
     }
 
-    private static ListKeysResponse.Entry decode(Wire.KeyEntry in) {
-        return new ListKeysResponse.Entry(in.getKey().toByteArray(), set(in.getSet()));
+    private static ScanResponse.Entry decode(Wire.KeyEntry in) {
+        return new ScanResponse.Entry(
+                in.getKey().toByteArray(), in.getSet().isEmpty() ? Optional.empty() : Optional.of(set(in.getSet())));
     }
 
     private static List<String> targets(List<String> hintFor) {

@@ -25,6 +25,7 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.NodeRuntime;
@@ -194,16 +195,14 @@ public final class Coordinator {
     }
 
     /**
-     * Lists a page of the keys of a partition that have a value.
+     * Reads a page of a scan from a quorum.
      *
-     * @param after the last key of the previous page
      * @param plan the quorum and the timeout
      * @param result completed on this lane
      */
-    public void keys(
-            StorePolicy store, int partition, byte[] after, ReadPlan plan, CompletableFuture<PartitionKeys> result) {
+    public void scan(StorePolicy store, ScanRequest request, ReadPlan plan, CompletableFuture<PartitionPage> result) {
         if (!refuses(result)) {
-            PageRequest page = new PageRequest(this, store, partition, after, plan, result);
+            PageRequest page = new PageRequest(this, store, request, plan, result);
             page.start(plan.askAll() ? page.targetCount() : plan.r());
         }
     }
@@ -237,14 +236,9 @@ public final class Coordinator {
         requests.forEach(PendingRequest::onClose);
     }
 
-    /**
-     * Reads a page of the keys that this node stores.
-     *
-     * @param after the last key of the previous page
-     * @param answer receives the page, without a request id
-     */
-    public void listKeys(String store, int partition, byte[] after, int limit, KeyLister.Answer answer) {
-        KeyLister.list(services.engine(), replica, new KeyLister.Range(store, partition, after, limit), answer);
+    /** Reads a page of a scan from the records of this node. */
+    public void readPage(ScanRequest request, LocalPage.Answer answer) {
+        LocalPage.read(services, request, answer);
     }
 
     /** Coordinates a write on this node, as an owner or as a fallback. */

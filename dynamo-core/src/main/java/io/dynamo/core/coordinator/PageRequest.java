@@ -5,39 +5,40 @@ import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of the keys of a partition from R replicas and merges their answers. If fewer than R answer, it fails:
+ * Reads one page of a scan of a partition from R replicas and merges their answers. If fewer than R answer, it fails:
  * there is no partial page.
  */
 final class PageRequest extends QuorumRequest {
 
-    static final int KEYS_PER_PAGE = 256;
-
-    private final byte[] after;
-    private final CompletableFuture<PartitionKeys> result;
-    private final List<ListKeysResponse> pages = new ArrayList<>(3);
+    private final ScanRequest request;
+    private final ReadPlan plan;
+    private final CompletableFuture<PartitionPage> result;
+    private final List<ScanResponse> pages = new ArrayList<>(3);
 
     PageRequest(
             Coordinator home,
             StorePolicy store,
-            int partition,
-            byte[] after,
+            ScanRequest request,
             ReadPlan plan,
-            CompletableFuture<PartitionKeys> result) {
-        super(home, store, partition, new Needs(plan.r(), plan.pr()), plan.timeoutNanos(), null);
-        this.after = after;
+            CompletableFuture<PartitionPage> result) {
+        super(home, store, request.partition(), new Needs(plan.r(), plan.pr()), plan.timeoutNanos(), null);
+        this.request = request;
+        this.plan = plan;
         this.result = result;
     }
 
@@ -49,7 +50,7 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        return new ListKeysRequest(store.name(), partition, after, KEYS_PER_PAGE);
+        return request;
     }
 
     @Override
@@ -58,7 +59,7 @@ final class PageRequest extends QuorumRequest {
             refused(call, Rejection.Reason.RECOVERING.toString());
             return;
         }
-        home.listKeys(store.name(), partition, after, KEYS_PER_PAGE, (page, failure) -> {
+        home.readPage(request, (page, failure) -> {
             if (page != null) {
                 pages.add(page);
                 accepted(call, Status.VALUE);
@@ -71,7 +72,7 @@ final class PageRequest extends QuorumRequest {
     @Override
     @Nullable
     Status take(ReplicaCall call, Message.Response response) {
-        if (!(response instanceof ListKeysResponse page)) {
+        if (!(response instanceof ScanResponse page)) {
             return null;
         }
         pages.add(page);
@@ -85,36 +86,64 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     void succeed() {
-        byte[] horizon = null;
-        for (ListKeysResponse page : pages) {
+        NavigableMap<byte[], List<ScanResponse.Entry>> copies = new TreeMap<>(Arrays::compareUnsigned);
+        NavigableMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
+        for (ScanResponse page : pages) {
+            for (ScanResponse.Entry entry : page.entries()) {
+                copies.computeIfAbsent(LocalPage.place(request, entry.key()), place -> new ArrayList<>(3))
+                        .add(entry);
+            }
             if (page.more()) {
                 byte[] last = page.entries().get(page.entries().size() - 1).key();
-                horizon = horizon == null || Arrays.compareUnsigned(last, horizon) < 0 ? last : horizon;
+                ends.put(LocalPage.place(request, last), last);
             }
         }
-        Map<byte[], VersionSet> known = new TreeMap<>(Arrays::compareUnsigned);
-        for (ListKeysResponse page : pages) {
-            for (ListKeysResponse.Entry entry : page.entries()) {
-                if (horizon == null || Arrays.compareUnsigned(entry.key(), horizon) <= 0) {
-                    known.merge(entry.key(), entry.set(), VersionSet::merge);
-                }
+        // Beyond the end of the shortest page, the answer of one replica is missing.
+        Map.Entry<byte[], byte[]> end = ends.firstEntry();
+        List<String> answered = calls.stream()
+                .filter(ReplicaCall::isOk)
+                .map(call -> call.peer.id())
+                .toList();
+        List<PartitionPage.Entry> entries = new ArrayList<>();
+        for (List<ScanResponse.Entry> ofKey : (end == null ? copies : copies.headMap(end.getKey(), true)).values()) {
+            List<VersionSet> sets =
+                    ofKey.stream().flatMap(copy -> copy.set().stream()).toList();
+            if (!sets.isEmpty() && sets.size() < ofKey.size() && request.detail() == Detail.KEYS) {
+                askForVersions();
+                return;
+            }
+            VersionSet merged = sets.stream().reduce(VersionSet.EMPTY, VersionSet::merge);
+            if (sets.isEmpty() || hasValue(merged)) {
+                boolean isConverged =
+                        sets.size() == pages.size() && sets.stream().allMatch(set -> set.merge(merged) == set);
+                entries.add(new PartitionPage.Entry(
+                        ofKey.get(0).key(), new CoordinatedRead(merged, answered, isConverged, trace(), false)));
             }
         }
-        long wallMillis = home.runtime().wallMillis();
-        List<byte[]> keys = new ArrayList<>(known.size());
-        known.forEach((key, set) -> {
-            VersionSet visible = store.lastWriteOnly() ? set.lastWriteOnly() : set;
-            if (visible.asOf(wallMillis).distinctWrites().stream().anyMatch(version -> !version.isTombstone())) {
-                keys.add(key);
-            }
-        });
-        result.complete(new PartitionKeys(keys, horizon == null ? after : horizon, horizon != null));
+        result.complete(new PartitionPage(entries, end == null ? null : end.getValue()));
+    }
+
+    private boolean hasValue(VersionSet set) {
+        VersionSet visible = store.lastWriteOnly() ? set.lastWriteOnly() : set;
+        return visible.asOf(home.runtime().wallMillis()).distinctWrites().stream()
+                .anyMatch(version -> !version.isTombstone());
+    }
+
+    /** Reads the page again: one replica has a value, another may have deleted it, and only the versions can decide. */
+    private void askForVersions() {
+        ScanRequest again =
+                new ScanRequest(request.store(), partition, request.prefix(), request.after(), Detail.VERSIONS);
+        home.scan(store, again, plan, result);
     }
 
     @Override
     void fail() {
         result.completeExceptionally(Shortfall.failure(
-                this, "keys of " + store.name() + " in partition " + partition, Outcome.NOT_APPLIED, null));
+                this,
+                (request.detail() == Detail.VALUES ? "scan of " : "keys of ") + store.name() + " in partition "
+                        + partition,
+                Outcome.NOT_APPLIED,
+                null));
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class NodeIdentity {
     private static final String CLUSTER_ID = "preset.id";
     private static final String TOKEN_KEY = "preset.token-key";
     /** Incremented with every change to the stored data, including the digest function. No other format is read. */
-    private static final String CURRENT_FORMAT = "1";
+    private static final String CURRENT_FORMAT = "2";
 
     private NodeIdentity() {}
 

@@ -9,6 +9,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
+import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
@@ -18,15 +19,14 @@ import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.Failures;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.Expiry;
 import io.dynamo.spi.RequestOptions;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +34,6 @@ import java.util.function.Function;
 
 /** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread: any. */
 final class NodeByteStore implements ByteStore {
-    /** A page takes keys of further partitions until it has this many, or an eighth of the timeout has passed. */
-    private static final int KEYS_PER_PAGE = 256;
 
     private final NodeCore node;
     private final NodeSettings settings;
@@ -180,43 +178,35 @@ final class NodeByteStore implements ByteStore {
         return new WriteResult(context, command.id(), done.coordinator(), acknowledged, hinted, done.trace());
     }
 
-    /** A page begins with its partition, followed by the last key before it. */
     @Override
-    public CompletableFuture<KeyPage> keys(byte[] page, RequestOptions options, long leftNanos) {
-        int partition = page.length == 0
-                ? 0
-                : page.length < Integer.BYTES ? -1 : ByteBuffer.wrap(page).getInt();
-        if (partition < 0 || partition >= node.partitions()) {
-            throw new IllegalArgumentException(
-                    "page (" + page.length + " bytes) is not valid; allowed: empty, or next_page of the previous page");
-        }
-        byte[] after = Arrays.copyOfRange(page, Math.min(Integer.BYTES, page.length), page.length);
+    public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
-        long endNanos = node.runtime().nanoTime() + leftNanos / 8;
-        return converted(gather(partition, after, plan, endNanos, new ArrayList<>()), Function.identity(), () -> {});
+        return converted(
+                new ClusterPage(node, store, new byte[0], Detail.KEYS, plan).read(page, new byte[0]),
+                read -> new Page<>(read.entries.stream().map(NodeByteStore::key).toList(), read.next),
+                () -> {});
     }
 
-    private CompletableFuture<KeyPage> gather(
-            int partition, byte[] after, ReadPlan plan, long endNanos, List<String> keys) {
-        return node.keys(store, partition, after, plan)
-                .thenComposeAsync(
-                        part -> {
-                            part.keys().forEach(key -> keys.add(new String(key, StandardCharsets.UTF_8)));
-                            int next = part.more() ? partition : partition + 1;
-                            byte[] last = part.more() ? part.after() : new byte[0];
-                            if (next == node.partitions()) {
-                                return CompletableFuture.completedFuture(new KeyPage(keys, new byte[0]));
-                            }
-                            if (keys.size() < KEYS_PER_PAGE && node.runtime().nanoTime() - endNanos < 0) {
-                                return gather(next, last, plan, endNanos, keys);
-                            }
-                            byte[] start = ByteBuffer.allocate(Integer.BYTES + last.length)
-                                    .putInt(next)
-                                    .put(last)
-                                    .array();
-                            return CompletableFuture.completedFuture(new KeyPage(keys, start));
-                        },
-                        node.runtime().answers());
+    @Override
+    public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        checkMode();
+        ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
+        return converted(
+                new ClusterPage(node, store, bytes(prefix), Detail.VALUES, plan).read(page, bytes(options.after())),
+                read -> new Page<>(scanned(read.entries), read.next),
+                () -> {});
+    }
+
+    private List<Scanned> scanned(List<PartitionPage.Entry> entries) {
+        return entries.stream()
+                .map(entry -> new Scanned(key(entry), siblings(entry.key(), entry.read())))
+                // A value may have expired since its partition was read.
+                .filter(entry -> !entry.read().values().isEmpty())
+                .toList();
+    }
+
+    private static String key(PartitionPage.Entry entry) {
+        return new String(entry.key(), StandardCharsets.UTF_8);
     }
 
     /** Converts a result. A request whose caller gives up continues, and still counts towards the limit of the node. */

@@ -10,7 +10,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
-import io.dynamo.core.coordinator.PartitionKeys;
+import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.IncarnationStore;
@@ -40,6 +40,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
@@ -226,23 +227,21 @@ public final class NodeCore {
     }
 
     /**
-     * Lists a page of the keys of a partition that have a value.
+     * Reads a page of a scan of one partition.
      *
-     * @param after the position after which the page begins; empty for the first
      * @param plan the quorum and the timeout
      */
-    public CompletableFuture<PartitionKeys> keys(String store, int partition, byte[] after, ReadPlan plan) {
-
-        CompletableFuture<PartitionKeys> result = new CompletableFuture<>();
-        NodeLane lane = lanes.of(partition);
-        StorePolicy policy = lane.services().policy(store);
+    public CompletableFuture<PartitionPage> scan(ScanRequest request, ReadPlan plan) {
+        CompletableFuture<PartitionPage> result = new CompletableFuture<>();
+        NodeLane lane = lanes.of(request.partition());
+        StorePolicy policy = lane.services().policy(request.store());
         if (isOpen(result)) {
             runOn(
                     lane,
                     plan.timeoutNanos(),
                     result,
                     Outcome.NOT_APPLIED,
-                    () -> lane.coordinator().keys(policy, partition, after, plan, result));
+                    () -> lane.coordinator().scan(policy, request, plan, result));
         }
         return result;
     }

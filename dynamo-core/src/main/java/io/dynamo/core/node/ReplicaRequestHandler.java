@@ -34,11 +34,10 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.StorageException;
@@ -56,7 +55,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the get, put, list, size and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
+ * Serves the get, put, scan, size and probe requests of other nodes on one lane, and the writes that they forward (Dynamo
  * §4.5).
  */
 final class ReplicaRequestHandler {
@@ -98,7 +97,7 @@ final class ReplicaRequestHandler {
         handlers.onKey(GetReplicaRequest.class, this::get);
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
-        handlers.on(ListKeysRequest.class, this::listKeys);
+        handlers.on(ScanRequest.class, this::scan);
         handlers.on(
                 SizeRequest.class,
                 (caller, size) -> caller.reply(SizeRequestHandler.response(services, size.partition())));
@@ -231,18 +230,17 @@ final class ReplicaRequestHandler {
         return "";
     }
 
-    private void listKeys(Caller caller, ListKeysRequest request) {
+    private void scan(Caller caller, ScanRequest request) {
         if (rejectsRead(caller, request.store(), request.partition())) {
             return;
         }
-        coordinator.listKeys(
-                request.store(), request.partition(), request.after(), request.limit(), (page, failure) -> {
-                    if (page != null) {
-                        caller.reply(new ListKeysResponse(page.entries(), page.more()));
-                    } else {
-                        caller.reject(failure);
-                    }
-                });
+        coordinator.readPage(request, (page, failure) -> {
+            if (page != null) {
+                caller.reply(page);
+            } else {
+                caller.reject(failure);
+            }
+        });
     }
 
     private void coordinate(Caller caller, StoredKey key, CoordinatePutRequest request) {

@@ -1,7 +1,9 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.replica.RecordCodec;
+import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
@@ -84,14 +86,18 @@ final class Salvage {
     }
 
     private void copyRecord(StoredKey key, byte[] bytes) {
-        Optional<Digest> digest = read(() -> RecordCodec.decode(key, bytes).digest(key));
-        if (digest.isEmpty()) {
+        Optional<StoredRecord> record = read(() -> RecordCodec.decode(key, bytes));
+        if (record.isEmpty()) {
             incomplete.set(key.partition());
             return;
         }
         sink.put(KeySpace.RECORDS, key.bytes(), bytes);
-        if (!digest.get().equals(Digest.NONE)) {
-            sink.put(KeySpace.MERKLE, key.treeKey(), digest.get().bytes());
+        Digest digest = record.get().digest(key);
+        if (!digest.equals(Digest.NONE)) {
+            sink.put(
+                    KeySpace.MERKLE,
+                    key.treeKey(),
+                    StoredDigest.encode(digest, record.get().set()));
         }
     }
 

@@ -22,6 +22,7 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -474,6 +475,11 @@ public final class Replica {
     /** Returns whether a record is changed and not yet in the engine. */
     public boolean isStaged(StoredKey key) {
         return staged.get(key) != null;
+    }
+
+    /** Returns the keys of all records that are changed and not yet in the engine. */
+    public Set<StoredKey> stagedKeys() {
+        return staged.keys();
     }
 
     /** Returns the commit of the current drain of the lane, so that the caller can add to it. */

@@ -3,8 +3,10 @@ package io.dynamo.core.replica;
 import io.dynamo.core.metrics.WriteBuffer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.StorageException;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,5 +102,10 @@ final class UncommittedRecords {
         }
         staged(isOwned).remove(key);
         return latest.record();
+    }
+
+    /** Returns the keys of the staged records. */
+    Set<StoredKey> keys() {
+        return Collections.unmodifiableSet(records.keySet());
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.ring;
 
+import io.dynamo.spi.KeyGroups;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -7,7 +8,8 @@ import java.security.NoSuchAlgorithmException;
 /**
  * The ring of key positions, divided into Q equal partitions (Dynamo §4.2, §6.2 strategy 3).
  *
- * <p>A key's position is the upper half of its MD5 hash (P13). Partition p contains the positions from p/Q of the ring
+ * <p>A key's position is the upper half of its MD5 hash (P13), or that of its {@linkplain KeyGroups group}.
+ * Partition p contains the positions from p/Q of the ring
  * (inclusive) to (p+1)/Q (exclusive). Its token is at its end: a key belongs to the first token <em>larger</em> than
  * its position, even if it is exactly on one (P14, traps T34). If Q is not a power of two, boundaries are rounded up to
  * the next position.
@@ -29,10 +31,12 @@ public final class Ring {
      */
     public record Hash(long position, long treePosition) {}
 
-    /** Hashes a key. */
+    /** Hashes a key. The tree position comes from the whole key, so a group spreads over its Merkle tree. */
     public static Hash hash(byte[] key) {
-        ByteBuffer md5 = ByteBuffer.wrap(md5().digest(key));
-        return new Hash(md5.getLong(), md5.getLong());
+        ByteBuffer whole = ByteBuffer.wrap(md5().digest(key));
+        byte[] group = KeyGroups.of(key);
+        ByteBuffer placed = group == null ? whole : ByteBuffer.wrap(md5().digest(group));
+        return new Hash(placed.getLong(0), whole.getLong(Long.BYTES));
     }
 
     /**
@@ -52,7 +56,7 @@ public final class Ring {
      * @return 0 to Q-1
      */
     public static int partition(long position, int partitions) {
-        // Upper half of the 128-bit product position * Q, unsigned: exact forevery Q, not only powers of two.
+        // Upper half of the 128-bit product position * Q, unsigned: exact for every Q, not only powers of two.
         long high = Math.multiplyHigh(position, partitions);
         return (int) (position < 0 ? high + partitions : high);
     }

@@ -39,10 +39,15 @@ public final class StoredKey {
     public static StoredKey of(String store, byte[] key, int partitions) {
         Ring.Hash place = Ring.hash(key);
         int partition = Ring.partition(place.position(), partitions);
+        return new StoredKey(store, partition, join(store, partition, key), place.treePosition());
+    }
+
+    /** Returns the engine's form of an application's key, or of a prefix, in a given partition. */
+    public static byte[] join(String store, int partition, byte[] key) {
         byte[] prefix = storeRange(store, partition);
         byte[] bytes = Arrays.copyOf(prefix, prefix.length + key.length);
         System.arraycopy(key, 0, bytes, prefix.length, key.length);
-        return new StoredKey(store, partition, bytes, place.treePosition());
+        return bytes;
     }
 
     /**

@@ -78,14 +78,15 @@ final class EntryArena {
                 && Arrays.equals(chunk, start, start + key.length, key, 0, key.length);
     }
 
-    /** Returns a copy of the key if it is in the range, else null. */
-    byte @Nullable [] keyWithin(long address, byte[] from, byte @Nullable [] to) {
-        byte[] chunk = chunk(address);
-        int start = offset(address) + HEADER;
-        int keyEnd = start + keyLength(address);
-        boolean isWithin = Arrays.compareUnsigned(chunk, start, keyEnd, from, 0, from.length) >= 0
-                && (to == null || Arrays.compareUnsigned(chunk, start, keyEnd, to, 0, to.length) < 0);
-        return isWithin ? Arrays.copyOfRange(chunk, start, keyEnd) : null;
+    /** Compares the key of an entry with another key. */
+    int compare(long address, byte[] key) {
+        return Arrays.compareUnsigned(
+                chunk(address), offset(address) + HEADER, valueStart(address), key, 0, key.length);
+    }
+
+    /** Returns a copy of the key. */
+    byte[] key(long address) {
+        return Arrays.copyOfRange(chunk(address), offset(address) + HEADER, valueStart(address));
     }
 
     /** Returns a copy of the value, or the value itself if it is large. */

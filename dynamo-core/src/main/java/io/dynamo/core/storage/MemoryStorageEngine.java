@@ -87,6 +87,8 @@ final class MemoryStorageEngine implements StorageEngine {
 
     @Override
     public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        // Sorts the tables first, while the writers of other tables go on.
+        var unused = map(space).range(from, to);
         lock.writeLock().lock();
         try {
             checkOpen();

@@ -1,9 +1,8 @@
 package io.dynamo.core.storage;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +25,18 @@ final class PackedHashTable {
     private int placesTaken;
     private int count;
     private EntryArena entryArena = new EntryArena();
+    // Only a table that is scanned pays for an order.
+    private @Nullable KeyOrder order;
 
     /** Returns a copy of the value, or the value itself if it is large; null if there is none. */
     byte @Nullable [] get(byte[] key) {
-        int place = find(key, hash(key));
-        return place < 0 ? null : entryArena.value(index[place] & ADDRESS);
+        long address = addressOf(key);
+        return address == 0 ? null : entryArena.value(address);
     }
 
     /** Stores a value; returns the length of the previous value, or -1. */
     int put(byte[] key, byte[] value) {
+        change(key);
         long hash = hash(key);
         int place = find(key, hash);
         if (place < 0) {
@@ -63,6 +65,7 @@ final class PackedHashTable {
         }
         long before = index[place] & ADDRESS;
         int lengthBefore = entryArena.valueLength(before);
+        change(key);
         index[place] = REMOVED;
         count--;
         release(before);
@@ -71,33 +74,42 @@ final class PackedHashTable {
 
     /** Returns a read-only snapshot, safe for any thread. */
     Frozen freeze() {
-        return new Frozen(index.clone(), entryArena.freeze());
+        if (order == null) {
+            KeyOrder fresh = new KeyOrder(entryArena);
+            for (long entry : index) {
+                if (isEntry(entry)) {
+                    fresh.change(entryArena.key(entry & ADDRESS));
+                }
+            }
+            order = fresh;
+        }
+        return new Frozen(order.addresses(count, this::addressOf), entryArena.freeze());
     }
 
     /** An immutable snapshot of the table. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Frozen(long[] index, EntryArena entryArena) {
+    record Frozen(long[] sorted, EntryArena entryArena) {
 
-        /**
-         * Returns the keys of a range in order, each with the address of its value. Without an upper bound, {@code to}
-         * is null.
-         */
-        List<Map.Entry<byte[], Long>> keys(byte[] from, byte @Nullable [] to) {
-            List<Map.Entry<byte[], Long>> found = new ArrayList<>();
-            for (long entry : index) {
-                byte[] key = isEntry(entry) ? entryArena.keyWithin(entry & ADDRESS, from, to) : null;
-                if (key != null) {
-                    found.add(Map.entry(key, entry & ADDRESS));
-                }
-            }
-            found.sort((a, b) -> Arrays.compareUnsigned(a.getKey(), b.getKey()));
-            return found;
+        /** Returns the entries of a range in order. Without an upper bound, {@code to} is null. */
+        Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
+            int first = KeyOrder.placeOf(from, sorted, entryArena);
+            int end = to == null ? sorted.length : KeyOrder.placeOf(to, sorted, entryArena);
+            return Arrays.stream(sorted, first, Math.max(first, end))
+                    .mapToObj(address -> Map.entry(entryArena.key(address), entryArena.value(address)))
+                    .iterator();
         }
+    }
 
-        /** Returns the value at an address returned by {@link #keys}. */
-        byte[] value(long address) {
-            return entryArena.value(address);
+    private void change(byte[] key) {
+        if (order != null) {
+            order.change(key);
+            order = order.isStale() ? null : order;
         }
+    }
+
+    private long addressOf(byte[] key) {
+        int place = find(key, hash(key));
+        return place < 0 ? 0 : index[place] & ADDRESS;
     }
 
     /** Returns the size of the arrays. */
@@ -121,6 +133,7 @@ final class PackedHashTable {
             }
         }
         entryArena = fresh;
+        order = null;
         index = freshIndex;
         placesTaken = count;
     }

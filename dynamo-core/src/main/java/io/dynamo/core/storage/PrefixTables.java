@@ -73,8 +73,7 @@ final class PrefixTables {
     }
 
     /**
-     * Returns the current entries of a range; each table is sorted when the iterator reaches it. Without an upper
-     * bound, {@code to} is null.
+     * Returns the current entries of a range. Without an upper bound, {@code to} is null.
      */
     Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
         List<PackedHashTable.Frozen> found = new ArrayList<>();
@@ -97,8 +96,7 @@ final class PrefixTables {
         private final Iterator<PackedHashTable.Frozen> tables;
         private final byte[] from;
         private final byte @Nullable [] to;
-        private Iterator<Map.Entry<byte[], Long>> keys = Collections.emptyIterator();
-        private PackedHashTable.@Nullable Frozen table;
+        private Iterator<Map.Entry<byte[], byte[]>> entries = Collections.emptyIterator();
 
         Range(Iterator<PackedHashTable.Frozen> tables, byte[] from, byte @Nullable [] to) {
             this.tables = tables;
@@ -108,20 +106,18 @@ final class PrefixTables {
 
         @Override
         public boolean hasNext() {
-            while (!keys.hasNext() && tables.hasNext()) {
-                table = tables.next();
-                keys = table.keys(from, to).iterator();
+            while (!entries.hasNext() && tables.hasNext()) {
+                entries = tables.next().range(from, to);
             }
-            return keys.hasNext();
+            return entries.hasNext();
         }
 
         @Override
         public Map.Entry<byte[], byte[]> next() {
-            if (!hasNext() || table == null) {
+            if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            Map.Entry<byte[], Long> next = keys.next();
-            return Map.entry(next.getKey(), table.value(next.getValue()));
+            return entries.next();
         }
     }
 

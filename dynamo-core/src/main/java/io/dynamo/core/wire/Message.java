@@ -42,7 +42,7 @@ public sealed interface Message {
 
     /** A request about one store in a partition. */
     sealed interface StoreRequest extends PartitionRequest
-            permits ReplicaProtocol.ListKeysRequest,
+            permits ReplicaProtocol.ScanRequest,
                     MerkleProtocol.SubtreesRequest,
                     MerkleProtocol.LeafRequest,
                     TransferProtocol.RangeRequest,
@@ -55,7 +55,7 @@ public sealed interface Message {
             permits ReplicaProtocol.GetReplicaResponse,
                     ReplicaProtocol.PutReplicaResponse,
                     ReplicaProtocol.CoordinatePutResponse,
-                    ReplicaProtocol.ListKeysResponse,
+                    ReplicaProtocol.ScanResponse,
                     ReplicaProtocol.Rejection,
                     MembershipProtocol.ProbeResponse,
                     MerkleProtocol.CompareTreesResponse,

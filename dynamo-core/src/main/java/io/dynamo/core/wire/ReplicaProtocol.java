@@ -144,47 +144,49 @@ public final class ReplicaProtocol {
     }
 
     /**
-     * Reads a page of the keys that a replica stores in a partition.
+     * Reads a page of the records that a replica stores in a partition.
      *
+     * @param prefix the beginning of their keys; empty for all. Only with {@link Detail#VALUES}
      * @param after the last key of the previous page; empty for the first page
-     * @param limit the maximum number of keys in a page
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ListKeysRequest(String store, int partition, byte[] after, int limit)
+    public record ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail)
             implements Message.StoreRequest {
 
-        /** The highest {@code limit}. */
-        public static final int LIMIT_MAX = 1024;
-
-        public ListKeysRequest {
-            if (limit < 1 || limit > LIMIT_MAX) {
-                throw new IllegalArgumentException("limit = " + limit + "; allowed: 1 to " + LIMIT_MAX);
-            }
+        /** What a page shows of each record. The order is part of the protocol: append, never reorder. */
+        public enum Detail {
+            /** Like {@link #VERSIONS}, but a record that has only values is not read, and comes without its set. */
+            KEYS,
+            /** The versions without their values, in the order of the Merkle tree. */
+            VERSIONS,
+            /** The versions with their values, in the order of the keys. */
+            VALUES
         }
     }
 
     /**
-     * Returns a page of keys.
+     * Returns a page of records, tombstones included.
      *
-     * @param entries the keys, in the order of the storage engine
+     * @param entries the records, in the order that the request's detail defines
      * @param more whether another page follows
      */
-    public record ListKeysResponse(List<Entry> entries, boolean more) implements Message.Response {
+    public record ScanResponse(List<Entry> entries, boolean more) implements Message.Response {
 
-        public ListKeysResponse {
+        public ScanResponse {
             if (more && entries.isEmpty()) {
                 throw new IllegalArgumentException("an empty page cannot have a successor");
             }
+            entries = List.copyOf(entries);
         }
 
         /**
          * A key and its versions.
          *
          * @param key the application's key
-         * @param set the versions without their values
+         * @param set the versions; empty if they were not read, as they all have a value
          */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-        public record Entry(byte[] key, VersionSet set) {}
+        public record Entry(byte[] key, Optional<VersionSet> set) {}
     }
 
     /**

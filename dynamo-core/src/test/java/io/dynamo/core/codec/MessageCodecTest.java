@@ -54,11 +54,11 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysRequest;
-import io.dynamo.core.wire.ReplicaProtocol.ListKeysResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.core.wire.TransferProtocol.SizeRequest;
@@ -143,8 +143,12 @@ class MessageCodecTest {
                         List.of(answer),
                         Optional.of(DOT),
                         77),
-                new ListKeysRequest("carts", 255, KEY, 256),
-                new ListKeysResponse(List.of(new ListKeysResponse.Entry(KEY, SET.withoutValues())), true)));
+                new ScanRequest("carts", 255, new byte[] {'c'}, KEY, ScanRequest.Detail.VALUES),
+                new ScanResponse(
+                        List.of(
+                                new ScanResponse.Entry(KEY, Optional.of(SET)),
+                                new ScanResponse.Entry(KEY, Optional.empty())),
+                        true)));
         for (Attempt earlier : List.of(Attempt.FIRST, Attempt.RETRY, Attempt.RETRY_ELSEWHERE)) {
             byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
             samples.add(new CoordinatePutRequest(

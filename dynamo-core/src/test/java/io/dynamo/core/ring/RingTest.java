@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RingTest {
 
@@ -102,5 +103,22 @@ class RingTest {
     private static BigInteger ceiling(BigInteger number, BigInteger divisor) {
         BigInteger[] parts = number.divideAndRemainder(divisor);
         return parts[1].signum() == 0 ? parts[0] : parts[0].add(BigInteger.ONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"{alice}order-1, alice", "{alice}, alice", "{a}{b}, a", "{{a}}, {a", "{ü}1, ü"})
+    void keyOfAGroup_hasThePositionOfTheGroup_andItsOwnTreePosition(String key, String group) {
+        Ring.Hash hash = Ring.hash(key.getBytes(StandardCharsets.UTF_8));
+        Ring.Hash ofGroup = Ring.hash(group.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(hash.position()).isEqualTo(ofGroup.position());
+        assertThat(hash.treePosition()).isNotEqualTo(ofGroup.treePosition());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{alice", "{}alice", "{}alice}", "x{alice}", "}alice{", "{"})
+    void bracesThatAreEmptyUnclosedOrLate_makeNoGroup(String key) {
+        assertThat(Ring.position((key + 1).getBytes(StandardCharsets.UTF_8)))
+                .isNotEqualTo(Ring.position((key + 2).getBytes(StandardCharsets.UTF_8)));
     }
 }

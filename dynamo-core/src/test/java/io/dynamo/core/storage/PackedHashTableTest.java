@@ -39,7 +39,8 @@ class PackedHashTableTest {
                 }
                 byte[] other = key(random.nextInt(keys));
                 assertThat(table.get(other)).isEqualTo(model.get(other));
-                if (random.nextInt(500) == 0) {
+                // Frequent snapshots merge their changes into the order; rare ones sort anew.
+                if (random.nextInt(step % 1_000 < 100 ? 20 : 500) == 0) {
                     seen.add(new Seen(table.freeze(), new TreeMap<>(model)));
                 }
             }
@@ -62,12 +63,12 @@ class PackedHashTableTest {
         List<Map.Entry<byte[], byte[]>> expected = tail.entrySet().stream()
                 .filter(entry -> to == null || Arrays.compareUnsigned(entry.getKey(), to) < 0)
                 .toList();
-        List<Map.Entry<byte[], Long>> found = seen.frozen().keys(from, to);
+        List<Map.Entry<byte[], byte[]>> found = new ArrayList<>();
+        seen.frozen().range(from, to).forEachRemaining(found::add);
         assertThat(found).hasSameSizeAs(expected);
         for (int i = 0; i < found.size(); i++) {
             assertThat(found.get(i).getKey()).isEqualTo(expected.get(i).getKey());
-            assertThat(seen.frozen().value(found.get(i).getValue()))
-                    .isEqualTo(expected.get(i).getValue());
+            assertThat(found.get(i).getValue()).isEqualTo(expected.get(i).getValue());
         }
     }
 
@@ -116,7 +117,7 @@ class PackedHashTableTest {
             table.remove(key(key));
         }
         assertThat(table.bytes()).isLessThan(10_000);
-        assertThat(table.freeze().keys(FIRST, null)).hasSize(20);
+        assertThat(table.freeze().range(FIRST, null)).toIterable().hasSize(20);
     }
 
     private static byte[] key(int number) {

@@ -9,10 +9,13 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.Mode;
+import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import java.util.ArrayList;
@@ -129,6 +132,24 @@ public final class ApiMapper {
                 response.getSessionExpired(),
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()));
+    }
+
+    public static ScanResponse page(Page<Scanned> page, long ring) {
+        ScanResponse.Builder response = ScanResponse.newBuilder()
+                .setNextPage(ByteString.copyFrom(page.next()))
+                .setRing(ring);
+        page.items()
+                .forEach(entry ->
+                        response.addEntriesBuilder().setKey(entry.key()).setRead(siblings(entry.read(), 0)));
+        return response.build();
+    }
+
+    public static Page<Scanned> page(ScanResponse response) {
+        return new Page<>(
+                response.getEntriesList().stream()
+                        .map(entry -> new Scanned(entry.getKey(), siblings(entry.getRead())))
+                        .toList(),
+                response.getNextPage().toByteArray());
     }
 
     public static Mode mode(StoreMode mode) {

@@ -17,6 +17,8 @@ import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ReadOptions;
+import io.dynamo.client.proto.ScanRequest;
+import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
@@ -28,6 +30,8 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -86,10 +90,26 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                             options,
                             call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApply(page -> KeysResponse.newBuilder()
-                            .addAllKeys(page.keys())
+                            .addAllKeys(page.items())
                             .setNextPage(ByteString.copyFrom(page.next()))
                             .setRing(node.ringDigest())
                             .build());
+        });
+    }
+
+    @Override
+    public void scan(ScanRequest request, StreamObserver<ScanResponse> answer) {
+        read(request, request.getOptions(), answer, call -> {
+            ClientService node = services.node(request.getCluster());
+            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
+            List<Option> given = new ArrayList<>(List.of(OptionMapper.options(request.getOptions())));
+            if (!request.getAfter().isEmpty()) {
+                given.add(Option.after(request.getAfter()));
+            }
+            RequestOptions options = RequestOptions.of(Verb.SCAN, given.toArray(Option[]::new));
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            return store.scan(request.getPrefix(), request.getPage().toByteArray(), options, leftNanos)
+                    .thenApply(page -> ApiMapper.page(page, node.ringDigest()));
         });
     }
 

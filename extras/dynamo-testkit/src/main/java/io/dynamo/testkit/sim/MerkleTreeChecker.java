@@ -1,6 +1,7 @@
 package io.dynamo.testkit.sim;
 
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
@@ -21,13 +22,13 @@ final class MerkleTreeChecker {
     }
 
     /** Returns the expected digests by their keys. */
-    private Map<byte[], Digest> expected() {
-        Map<byte[], Digest> expected = new TreeMap<>(Arrays::compareUnsigned);
+    private Map<byte[], byte[]> expected() {
+        Map<byte[], byte[]> expected = new TreeMap<>(Arrays::compareUnsigned);
         for (Map.Entry<byte[], byte[]> record : machine.disk.scan(KeySpace.RECORDS, new byte[0], null)) {
             VersionSet set = DotLedger.setIn(record.getValue());
             if (!set.isEmpty()) {
                 StoredKey key = StoredKey.parse(record.getKey());
-                expected.put(key.treeKey(), Digest.of(key.bytes(), set));
+                expected.put(key.treeKey(), StoredDigest.encode(Digest.of(key.bytes(), set), set));
             }
         }
         return expected;
@@ -35,14 +36,14 @@ final class MerkleTreeChecker {
 
     /** Compares the stored digests with the expected ones; returns the violation, or an empty text. */
     String index() {
-        Map<byte[], Digest> expected = expected();
+        Map<byte[], byte[]> expected = expected();
         for (Map.Entry<byte[], byte[]> entry : machine.disk.scan(KeySpace.MERKLE, new byte[0], null)) {
             if (entry.getKey()[2] == 0) {
                 // Entries with an empty store name are the purge schedule, not digests.
                 continue;
             }
-            Digest digest = expected.remove(entry.getKey());
-            if (digest == null || !Arrays.equals(digest.bytes(), entry.getValue())) {
+            byte[] digest = expected.remove(entry.getKey());
+            if (!Arrays.equals(digest, entry.getValue())) {
                 return "TREE " + StoredKey.ofTreeKey(entry.getKey()) + ": the digest on the disk of "
                         + machine.member.id() + " does not match its record";
             }

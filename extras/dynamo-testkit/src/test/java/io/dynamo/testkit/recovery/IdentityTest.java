@@ -126,11 +126,11 @@ class IdentityTest {
     void directoryOfAnotherFormat_isRefusedWithBothValues() {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.kill("a");
-            changeIdentity(cluster, "format=1", "format=2");
+            changeIdentity(cluster, "format=2", "format=1");
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("the data directory has format 2; allowed: 1");
+                    .hasMessageContaining("the data directory has format 1; allowed: 2");
         }
     }
 

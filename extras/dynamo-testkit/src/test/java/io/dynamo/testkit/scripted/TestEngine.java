@@ -49,6 +49,9 @@ public final class TestEngine implements StorageEngine {
     public volatile long durableSequence;
 
     public volatile int entriesRead;
+
+    /** The records that gets and scans have returned. */
+    public volatile int recordsRead;
     /** Runs once inside the next read, while the reading lane is busy. */
     private @Nullable Runnable duringNextRead;
 
@@ -170,6 +173,7 @@ public final class TestEngine implements StorageEngine {
         }
         verify(space, key);
         reads++;
+        recordsRead += space == KeySpace.RECORDS ? 1 : 0;
         return kept.get(space, key);
     }
 
@@ -218,6 +222,7 @@ public final class TestEngine implements StorageEngine {
             @Override
             public Map.Entry<byte[], byte[]> next() {
                 entriesRead++;
+                recordsRead += space == KeySpace.RECORDS ? 1 : 0;
                 Map.Entry<byte[], byte[]> entry = Objects.requireNonNull(ahead);
                 ahead = following();
                 return entry;

@@ -8,7 +8,11 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.testkit.scripted.TestCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +87,7 @@ class KeysTest {
             store.async().put("new", "v", Context.none());
 
             CompletableFuture<List<String>> keys = store.async().keys().toCompletableFuture();
-            cluster.time.run(java.time.Duration.ofMillis(500));
+            cluster.time.run(Duration.ofMillis(500));
 
             assertThat(keys)
                     .as("whether k is deleted may still be taken back by a crash")
@@ -103,7 +107,7 @@ class KeysTest {
             cluster.engine("a").holdsWrites = true;
             store.async().delete("k", seen);
             CompletableFuture<List<String>> keys = store.async().keys().toCompletableFuture();
-            cluster.time.run(java.time.Duration.ofMillis(100));
+            cluster.time.run(Duration.ofMillis(100));
 
             cluster.engine("a").failHeldWrites();
             cluster.time.runUntil(keys::isDone, TestCluster.SECOND);
@@ -133,6 +137,46 @@ class KeysTest {
             assertUnreachable(() -> async(cluster, "a"));
             cluster.engine("c").failsReads = false;
             assertThat(async(cluster, "a")).hasSize(30);
+        }
+    }
+
+    @Test
+    void keys_readOnlyRecordsThatMayHaveNoValue_andSendNoValues() {
+        try (TestCluster cluster = TestCluster.of(2, "cluster.partitions", "4")) {
+            Store<String> store = cluster.text("a");
+            for (int i = 0; i < 50; i++) {
+                store.put("lasting" + i, "x".repeat(10_000));
+                store.put("expiring" + i, "x".repeat(10_000), Option.expiresAfter(Duration.ofHours(1)));
+            }
+            store.delete("lasting0");
+            store.put("expired", "x".repeat(10_000), Option.expiresAfter(TestCluster.SECOND));
+            cluster.time.run(TestCluster.SECOND);
+            cluster.restart("b");
+            cluster.engine("b").recordsRead = 0;
+            cluster.network.forget();
+
+            assertThat(store.keys(Option.r(2))).hasSize(99).doesNotContain("lasting0", "expired");
+
+            assertThat(cluster.engine("b").recordsRead).isEqualTo(2);
+            assertThat(cluster.network.sent(ScanResponse.class))
+                    .flatExtracting(sent -> ((ScanResponse) sent.message()).entries())
+                    .hasSize(101)
+                    .allMatch(entry -> entry.set().map(VersionSet::encodedBytes).orElse(0) < 1_000);
+        }
+    }
+
+    @Test
+    void keys_whereOnlyOneReplicaHasATombstone_followTheLaterWrite() {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "3")) {
+            Store<String> store = cluster.text("a");
+            store.put("deleted", "v", Option.w(3));
+            store.put("revived", "v", Option.w(3));
+            store.delete("revived", Option.w(3));
+            cluster.network.lose(message -> message.touches("c") && message.is(PutReplicaRequest.class));
+            store.delete("deleted");
+            store.put("revived", "again");
+
+            assertThat(cluster.text("c").keys()).containsExactly("revived");
         }
     }
 

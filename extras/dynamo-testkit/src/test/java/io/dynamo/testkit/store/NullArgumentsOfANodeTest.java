@@ -17,35 +17,29 @@ import io.dynamo.api.StoreQuorum;
 import io.dynamo.testkit.contract.NullArguments;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NullArgumentsOfANodeTest {
 
-    private static final Map<Class<?>, Object> SAMPLES = Map.of(
-            int.class,
-            1,
-            String.class,
-            "k",
-            Object.class,
-            "value",
-            Context.class,
-            Context.none(),
-            Duration.class,
-            Duration.ZERO,
-            Codec.class,
-            Codec.utf8(),
-            Reconciler.class,
-            Reconciler.siblings(),
-            UnaryOperator.class,
-            UnaryOperator.identity(),
-            StoreQuorum.class,
-            new StoreQuorum("notes", 1, 1, 1),
-            Consumer.class,
-            (Consumer<Object>) ignored -> {});
+    private static final Map<Class<?>, Object> SAMPLES = Map.ofEntries(
+            Map.entry(int.class, 1),
+            Map.entry(String.class, "k"),
+            Map.entry(Object.class, "value"),
+            Map.entry(Collection.class, List.of()),
+            Map.entry(Stream.class, Stream.empty()),
+            Map.entry(Context.class, Context.none()),
+            Map.entry(Duration.class, Duration.ZERO),
+            Map.entry(Codec.class, Codec.utf8()),
+            Map.entry(Reconciler.class, Reconciler.siblings()),
+            Map.entry(UnaryOperator.class, UnaryOperator.identity()),
+            Map.entry(StoreQuorum.class, new StoreQuorum("notes", 1, 1, 1)),
+            Map.entry(Consumer.class, (Consumer<Object>) ignored -> {}));
 
     @Test
     void allMethods_refuseNull_withTheParametersName() {

@@ -1,0 +1,11 @@
+package io.dynamo.api;
+
+import java.util.Map;
+
+/**
+ * The result of {@link Store#putAll}.
+ *
+ * @param stored the number of entries that were written
+ * @param failures the keys that failed, each with its reason and {@linkplain DynamoException#outcome() outcome}
+ */
+public record BulkWriteResult(long stored, Map<String, DynamoException> failures) {}

@@ -1,0 +1,148 @@
+package io.dynamo.core.coordinator;
+
+import io.dynamo.core.merkle.StoredDigest;
+import io.dynamo.core.peer.LaneServices;
+import io.dynamo.core.replica.RecordCodec;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
+import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one page of a scan from the records of this node. A page is bounded by the records that it visits, tombstones
+ * included, and by their bytes.
+ *
+ * <p>Like a get, it shows staged records, and answers when they are durable.
+ */
+public final class LocalPage {
+
+    /** The most records in a page: the lane does nothing else meanwhile. */
+    public static final int RECORDS_MAX = 256;
+
+    /** A page ends with the record that brings it to this size. */
+    public static final int BYTES_MAX = 256 << 10;
+
+    private final LaneServices services;
+    private final ScanRequest request;
+    private final List<ScanResponse.Entry> entries = new ArrayList<>();
+    private final Answer answer;
+    private long bytes;
+    private boolean more;
+    // The staged records that are not durable yet, plus one until the page is read.
+    private int pending = 1;
+    private @Nullable StorageException failed;
+
+    /** Receives a page, or the failure: exactly one of the two is not null. */
+    @FunctionalInterface
+    public interface Answer {
+        void answer(@Nullable ScanResponse page, @Nullable StorageException failure);
+    }
+
+    private LocalPage(LaneServices services, ScanRequest request, Answer answer) {
+        this.answer = answer;
+        this.services = services;
+        this.request = request;
+    }
+
+    static void read(LaneServices services, ScanRequest request, Answer answer) {
+        LocalPage page = new LocalPage(services, request, answer);
+        try {
+            page.read();
+        } catch (StorageException e) {
+            page.failed = e;
+        }
+        page.countDown(null);
+    }
+
+    /** Returns the engine's key under which a scan finds a record. Pages are sorted by it. */
+    static byte[] place(ScanRequest request, byte[] key) {
+        byte[] stored = StoredKey.join(request.store(), request.partition(), key);
+        return request.detail() == Detail.VALUES
+                ? stored
+                : StoredKey.parse(stored).treeKey();
+    }
+
+    private void read() {
+        byte[] range = StoredKey.join(request.store(), request.partition(), request.prefix());
+        byte[] next = request.after().length == 0 ? range : StoredKey.after(place(request, request.after()));
+        byte[] from = Arrays.compareUnsigned(next, range) > 0 ? next : range;
+        byte[] to = StoredKey.endOf(range);
+        NavigableMap<byte[], StoredKey> staged = staged(from, to);
+        KeySpace space = request.detail() == Detail.VALUES ? KeySpace.RECORDS : KeySpace.MERKLE;
+        try (StorageEngine.Scan scan = services.engine().scan(space, from, to)) {
+            Map.Entry<byte[], byte[]> stored = scan.hasNext() ? scan.next() : null;
+            while ((stored != null || !staged.isEmpty()) && entries.size() < RECORDS_MAX && bytes < BYTES_MAX) {
+                int order = stored == null
+                        ? 1
+                        : staged.isEmpty() ? -1 : Arrays.compareUnsigned(stored.getKey(), staged.firstKey());
+                if (stored != null && order < 0) {
+                    addStored(stored.getKey(), stored.getValue());
+                } else {
+                    addStaged(staged.pollFirstEntry().getValue());
+                }
+                if (order <= 0) {
+                    stored = scan.hasNext() ? scan.next() : null;
+                }
+            }
+            more = stored != null || !staged.isEmpty();
+        }
+    }
+
+    private NavigableMap<byte[], StoredKey> staged(byte[] from, byte[] to) {
+        NavigableMap<byte[], StoredKey> staged = new TreeMap<>(Arrays::compareUnsigned);
+        for (StoredKey key : services.replica().stagedKeys()) {
+            byte[] place = request.detail() == Detail.VALUES ? key.bytes() : key.treeKey();
+            if (Arrays.compareUnsigned(from, place) <= 0 && Arrays.compareUnsigned(place, to) < 0) {
+                staged.put(place, key);
+            }
+        }
+        return staged;
+    }
+
+    private void addStored(byte[] place, byte[] value) {
+        if (request.detail() == Detail.VALUES) {
+            StoredKey key = StoredKey.parse(place);
+            add(key, RecordCodec.decode(key, value).set());
+            return;
+        }
+        StoredKey key = StoredKey.ofTreeKey(place);
+        if (request.detail() == Detail.KEYS
+                && StoredDigest.hasOnlyValues(value, services.runtime().wallMillis())) {
+            entries.add(new ScanResponse.Entry(key.key(), Optional.empty()));
+            bytes += place.length;
+        } else {
+            add(key, services.replica().look(key).set());
+        }
+    }
+
+    private void addStaged(StoredKey key) {
+        add(key, services.replica().look(key).set());
+        pending++;
+        services.replica().inspect(key, (set, failure) -> countDown(failure));
+    }
+
+    private void add(StoredKey key, VersionSet set) {
+        entries.add(new ScanResponse.Entry(
+                key.key(), Optional.of(request.detail() == Detail.VALUES ? set : set.withoutValues())));
+        bytes += key.bytes().length + set.encodedBytes();
+    }
+
+    private void countDown(@Nullable StorageException failure) {
+        failed = failure == null ? failed : failure;
+        if (--pending == 0) {
+            answer.answer(failed == null ? new ScanResponse(entries, more) : null, failed);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.dynamo.core.embedded;
+
+import io.dynamo.core.coordinator.LocalPage;
+import io.dynamo.core.coordinator.PartitionPage;
+import io.dynamo.core.coordinator.ReadPlan;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.Ring;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
+import io.dynamo.spi.KeyGroups;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gathers one page of a scan from the pages of partitions. A scan within a group reads one page of one partition. Any
+ * other scan visits the partitions in turn, until its page is full or an eighth of the timeout has passed.
+ *
+ * <p>A position between pages is {@code [partition, 4 bytes][the last key visited in it]}. Thread: one at a time.
+ */
+final class ClusterPage {
+    private static final byte[] NONE = {};
+
+    final List<PartitionPage.Entry> entries = new ArrayList<>();
+
+    /** The position of the next page; empty after the last one. */
+    byte[] next = NONE;
+
+    private final NodeCore node;
+    private final String store;
+    private final byte[] prefix;
+    private final Detail detail;
+    private final ReadPlan plan;
+    private final long endNanos;
+    private final int first;
+    private final int last;
+    private long bytes;
+
+    ClusterPage(NodeCore node, String store, byte[] prefix, Detail detail, ReadPlan plan) {
+        this.node = node;
+        this.store = store;
+        this.prefix = prefix;
+        this.detail = detail;
+        this.plan = plan;
+        this.endNanos = node.runtime().nanoTime() + plan.timeoutNanos() / 8;
+        boolean isGroup = KeyGroups.of(prefix) != null;
+        this.first = isGroup ? partitionOf(prefix) : 0;
+        this.last = isGroup ? first : node.partitions() - 1;
+    }
+
+    /**
+     * Reads the page.
+     *
+     * @param position {@link #next} of the previous page; empty for the first
+     * @param after the key after which the first page begins; empty to begin at the start
+     */
+    CompletableFuture<ClusterPage> read(byte[] position, byte[] after) {
+        if (position.length == 0) {
+            return gather(after.length == 0 ? first : partitionOf(after), after);
+        }
+        int partition =
+                position.length < Integer.BYTES ? -1 : ByteBuffer.wrap(position).getInt();
+        if (partition < first || partition > last) {
+            throw new IllegalArgumentException("page (" + position.length
+                    + " bytes) is not valid; allowed: empty, or next_page of the previous page");
+        }
+        return gather(partition, Arrays.copyOfRange(position, Integer.BYTES, position.length));
+    }
+
+    private CompletableFuture<ClusterPage> gather(int partition, byte[] after) {
+        return node.scan(new ScanRequest(store, partition, prefix, after, detail), plan)
+                .thenComposeAsync(part -> add(partition, part), node.runtime().answers());
+    }
+
+    private CompletableFuture<ClusterPage> add(int partition, PartitionPage part) {
+        for (PartitionPage.Entry entry : part.entries()) {
+            entries.add(entry);
+            bytes += entry.key().length + entry.read().set().encodedBytes();
+        }
+        int following = part.after() == null ? partition + 1 : partition;
+        byte[] after = Objects.requireNonNullElse(part.after(), NONE);
+        if (following <= last) {
+            boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
+            if (first < last && hasRoom && node.runtime().nanoTime() - endNanos < 0) {
+                return gather(following, after);
+            }
+            next = ByteBuffer.allocate(Integer.BYTES + after.length)
+                    .putInt(following)
+                    .put(after)
+                    .array();
+        }
+        return CompletableFuture.completedFuture(this);
+    }
+
+    private int partitionOf(byte[] key) {
+        return Ring.partition(Ring.position(key), node.partitions());
+    }
+}

@@ -1,0 +1,44 @@
+package io.dynamo.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With default settings, {@code putAll} stores everything, however much it is given. */
+@Tag("nightly")
+class BulkLoadIT {
+
+    @ParameterizedTest
+    @CsvSource({"true, 200000, 100", "false, 200000, 100", "true, 200, 500000", "false, 200, 500000"})
+    void putAll_ofManyOrLargeEntries_storesAll(boolean isClient, int count, int bytes) {
+        try (Clusters nodes = Clusters.open(3);
+                DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
+            Store<byte[]> store = (isClient ? client : nodes.cluster().node("a"))
+                    .store("loaded", Codec.bytes(), Reconciler.siblings());
+            List<String> keys = IntStream.range(0, count).mapToObj(i -> "k" + i).toList();
+            byte[] value = new byte[bytes];
+            long start = System.nanoTime();
+
+            BulkWriteResult written = store.putAll(keys.stream().map(key -> Map.entry(key, value)));
+
+            System.out.println(written.stored() + " entries in " + Duration.ofNanos(System.nanoTime() - start));
+            assertThat(written).isEqualTo(new BulkWriteResult(count, Map.of()));
+            assertThat(store.getAll(keys).reads().values().stream()
+                            .filter(read -> read.siblings().size() == 1)
+                            .count())
+                    .isEqualTo(count);
+            assertThat(store.scan("").count()).isEqualTo(count);
+            assertThat(store.keys().count()).isEqualTo(count);
+        }
+    }
+}
