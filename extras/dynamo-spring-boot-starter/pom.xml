@@ -54,6 +54,22 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
     <dependency>
+      <!-- Applies the cookie and timeout properties. It does nothing until the application adds Spring Session. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.session</groupId>
+          <artifactId>spring-session-core</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
       <optional>true</optional>

@@ -1,6 +1,6 @@
 /**
  * Connects the library to Spring Boot: a {@link io.dynamo.api.Dynamo} bean from the properties under {@code dynamo}, its
- * health and its metrics. See {@code docs/spring.md}.
+ * health and its metrics, and a repository for Spring Session (ADR 0048). See {@code docs/spring.md}.
  *
  * <p>Depends on the api, the client, the metrics of core, and Spring. Thread: those of the application.
  */

@@ -1,0 +1,129 @@
+package io.dynamo.spring;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.time.Instant;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+
+/** Holds one request's copy of a session, and tracks what the request has changed. Thread: one at a time. */
+final class DynamoSession implements Session {
+    private final AttributeCodec codec;
+    private final SessionIdGenerator ids;
+    private final InstantSource clock;
+    private final Map<String, Object> attributes = new LinkedHashMap<>();
+    private final Set<String> touched = new LinkedHashSet<>();
+    private String id;
+    private Instant accessed;
+    private Duration timeout;
+
+    /** The id and the state as this request last loaded or saved them. A new session has no such id. */
+    private @Nullable String savedId;
+
+    private SessionState saved;
+
+    DynamoSession(@Nullable String savedId, SessionState saved, AttributeCodec codec, SessionIdGenerator ids, InstantSource clock) {
+        this.codec = codec;
+        this.ids = ids;
+        this.clock = clock;
+        this.savedId = savedId;
+        this.saved = saved;
+        id = savedId == null ? ids.generate() : savedId;
+        accessed = saved.accessed();
+        timeout = saved.timeout();
+        saved.attributes().forEach((name, text) -> attributes.put(name, codec.decode(text)));
+    }
+
+    @Nullable
+    String savedId() {
+        return savedId;
+    }
+
+    SessionState saved() {
+        return saved;
+    }
+
+    /** Returns the state to save. Only attributes that were set are encoded again: equal objects may give other bytes. */
+    SessionState current() {
+        Map<String, String> encoded = new LinkedHashMap<>(saved.attributes());
+        for (String name : touched) {
+            Object value = attributes.get(name);
+            encoded.compute(name, (same, old) -> value == null ? null : codec.encode(value));
+        }
+        return new SessionState(saved.created(), accessed, timeout, encoded);
+    }
+
+    void markSaved(SessionState state) {
+        savedId = id;
+        saved = state;
+        touched.clear();
+    }
+
+    @Override
+    public String getId() {
+        return id;
+    }
+
+    @Override
+    public String changeSessionId() {
+        id = ids.generate();
+        return id;
+    }
+
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring's signature
+    public <T> @Nullable T getAttribute(String name) {
+        return (T) attributes.get(name);
+    }
+
+    @Override
+    public Set<String> getAttributeNames() {
+        return new LinkedHashSet<>(attributes.keySet());
+    }
+
+    @Override
+    public void setAttribute(String name, @Nullable Object value) {
+        attributes.compute(name, (same, old) -> value);
+        touched.add(name);
+    }
+
+    @Override
+    public void removeAttribute(String name) {
+        setAttribute(name, null);
+    }
+
+    @Override
+    public Instant getCreationTime() {
+        return saved.created();
+    }
+
+    @Override
+    public Instant getLastAccessedTime() {
+        return accessed;
+    }
+
+    @Override
+    public void setLastAccessedTime(Instant time) {
+        accessed = time;
+    }
+
+    @Override
+    public Duration getMaxInactiveInterval() {
+        return timeout;
+    }
+
+    @Override
+    public void setMaxInactiveInterval(Duration interval) {
+        timeout = interval;
+    }
+
+    @Override
+    public boolean isExpired() {
+        return !timeout.isNegative() && !clock.instant().isBefore(accessed.plus(timeout));
+    }
+}

@@ -1,0 +1,76 @@
+package io.dynamo.spring;
+
+import java.util.stream.Stream;
+import io.dynamo.spi.PluginConfig;
+import java.util.Objects;
+import java.util.List;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.ConfigException;
+import java.util.stream.Collectors;
+import io.dynamo.api.document.Document;
+import java.time.InstantSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.session.MapSession;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+
+/** Keeps HTTP sessions in the cluster, if the application has Spring Session and no other repository for it. */
+@AutoConfiguration(
+        before = SessionAutoConfiguration.class,
+        after = DynamoAutoConfiguration.class,
+        afterName = {
+            "org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration",
+            "org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration"
+        })
+@ConditionalOnClass(SessionRepository.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnBean(Dynamo.class)
+@ConditionalOnMissingBean(SessionRepository.class)
+@EnableSpringHttpSession
+public final class DynamoSessionAutoConfiguration {
+    DynamoSessionAutoConfiguration() {}
+
+    @Bean
+    DynamoSessionRepository sessionRepository(
+            Dynamo dynamo,
+            ApplicationContext context,
+            SessionTimeout timeout,
+            ObjectProvider<SessionIdGenerator> ids,
+            @Qualifier("springSessionConversionService") ObjectProvider<ConversionService> conversion) {
+        PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessions();
+        String store = settings.text("store", "sessions");
+        String allowed = settings.text("allowed-classes", "");
+        if (!settings.problems().isEmpty()) {
+            throw new ConfigException(settings.problems());
+        }
+        ConversionService own = conversion.getIfAvailable();
+        return new DynamoSessionRepository(
+                dynamo.store(store, Document.CODEC, Document.RECONCILER),
+                own != null ? new AttributeCodec(own) : AttributeCodec.serializing(context.getClassLoader(), patterns(allowed, context)),
+                Objects.requireNonNullElse(timeout.getTimeout(), MapSession.DEFAULT_MAX_INACTIVE_INTERVAL),
+                ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
+                InstantSource.system());
+    }
+
+    /** Adds the packages of the application to the configured patterns. */
+    private static String patterns(String configured, ApplicationContext context) {
+        List<String> packages = AutoConfigurationPackages.has(context) ? AutoConfigurationPackages.get(context) : List.of();
+        return Stream.concat(Stream.of(configured.split(",")), packages.stream().map(name -> name + ".**"))
+                .map(String::strip)
+                .collect(Collectors.joining(";"));
+    }
+}

@@ -1,0 +1,90 @@
+package io.dynamo.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import io.dynamo.api.Store;
+import java.nio.charset.StandardCharsets;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.document.Document;
+import java.awt.Point;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.session.MapSessionRepository;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.SessionRepository;
+
+class DynamoSessionAutoConfigurationTest {
+    private final WebApplicationContextRunner application = new WebApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    DynamoAutoConfiguration.class, DynamoSessionAutoConfiguration.class, SessionAutoConfiguration.class));
+
+    @Test
+    void properties_chooseStoreTimeoutAndClasses() {
+        application
+                .withPropertyValues(
+                        "spring.session.timeout=5m",
+                        "dynamo.httpSession.store=logins",
+                        "dynamo.http-session.allowed-classes[0]=org.acme.**",
+                        "dynamo.http-session.allowed-classes[1]=java.awt.**")
+                .run(context -> {
+                    DynamoSession session = saved(context, new Point(1, 2));
+
+                    assertThat(session.getMaxInactiveInterval()).hasMinutes(5);
+                    assertThat(store(context, "logins").get(session.getId()).expiresAt()).isPresent();
+                });
+    }
+
+    @Test
+    void unknownProperty_isRefused() {
+        application
+                .withPropertyValues("dynamo.http-session.stor=logins")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("nearest known: http-session.store"));
+    }
+
+    @Test
+    void beans_chooseFormatAndIds() {
+        GenericConversionService text = new GenericConversionService();
+        text.addConverter(Object.class, byte[].class, value -> value.toString().getBytes(StandardCharsets.UTF_8));
+        text.addConverter(byte[].class, Object.class, bytes -> new String(bytes, StandardCharsets.UTF_8));
+        application
+                .withBean("springSessionConversionService", ConversionService.class, () -> text)
+                .withBean(SessionIdGenerator.class, () -> () -> "seven")
+                .run(context -> {
+                    saved(context, 7);
+
+                    assertThat(context.getBean(DynamoSessionRepository.class).findById("seven").<Object>getAttribute("value")).isEqualTo("7");
+                });
+    }
+
+    @Test
+    void anotherRepository_takesPrecedence() {
+        application
+                .withBean(MapSessionRepository.class, () -> new MapSessionRepository(new TreeMap<>()))
+                .run(context -> assertThat(context).hasSingleBean(SessionRepository.class));
+    }
+
+    @Test
+    void application_withoutSpringSession_keepsItsOwnSessions() {
+        application
+                .withClassLoader(new FilteredClassLoader("org.springframework.session"))
+                .run(context -> assertThat(context).hasSingleBean(Dynamo.class).doesNotHaveBean("sessionRepository"));
+    }
+
+    private static DynamoSession saved(ApplicationContext context, Object value) {
+        DynamoSessionRepository sessions = context.getBean(DynamoSessionRepository.class);
+        DynamoSession session = sessions.createSession();
+        session.setAttribute("value", value);
+        sessions.save(session);
+        return session;
+    }
+
+    private static Store<Document> store(ApplicationContext context, String name) {
+        return context.getBean(Dynamo.class).store(name, Document.CODEC, Document.RECONCILER);
+    }
+}

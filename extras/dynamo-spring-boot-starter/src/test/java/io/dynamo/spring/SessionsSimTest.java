@@ -1,0 +1,142 @@
+package io.dynamo.spring;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import io.dynamo.api.Store;
+import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.sim.SimulatedCluster;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.Option;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.time.Instant;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import io.dynamo.api.AsyncStore;
+import org.junit.jupiter.api.BeforeEach;
+import io.dynamo.api.document.Document;
+import java.lang.reflect.Proxy;
+import org.springframework.session.UuidSessionIdGenerator;
+
+/** Runs sessions on five nodes in virtual time. A cut leaves a and b on one side; both sides have a sloppy quorum. */
+class SessionsSimTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration DETECTION = Duration.ofSeconds(10);
+
+    private final SimulatedCluster cluster = new SimulatedCluster(
+            1, SimulationProfile.calm().with(new SimulationProfile.Shape(5, 3, 2, 2, 1, true, 0.1)));
+    private Instant now = Instant.EPOCH;
+    private DynamoSessionRepository left;
+    private DynamoSessionRepository right;
+    private String id;
+
+    @BeforeEach
+    void logIn() {
+        pass(Duration.ofSeconds(5));
+        // An id of which each side has an owner, and the right side two.
+        id = IntStream.range(0, 1_000).mapToObj(i -> "id-" + i)
+                .filter(key -> cluster.node("a").inspect().place("sessions", key).preferenceList().subList(0, 3).containsAll(List.of("a", "d", "e")))
+                .findFirst().orElseThrow();
+        left = repository(store("a"));
+        right = repository(store("e"));
+        DynamoSession session = left.createSession();
+        session.setAttribute("user", "alice");
+        left.save(session);
+        pass(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void attributes_setOnBothSidesOfACut_allSurvive() {
+        cut();
+        request(left, "cart");
+        request(right, "theme");
+
+        mend();
+
+        assertThat(left.findById(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart", "theme");
+    }
+
+    @Test
+    void logout_onOneSideOfACut_winsWhenTheCutEnds_andForEver() {
+        cut();
+        left.deleteById(id);
+        pass(TIMEOUT.minusSeconds(20));
+        request(right, "theme");
+
+        mend();
+
+        for (int i = 0; i < 12; i++) {
+            assertThat(right.findById(id)).isNull();
+            assertThat(left.findById(id)).isNull();
+            pass(Duration.ofSeconds(20));
+        }
+        assertThat(store("c").get(id).value()).as("the document has expired").isEmpty();
+    }
+
+    @Test
+    void strictQuorums_duringACut_refuseTheSideWithOneOwner() {
+        DynamoSessionRepository strictLeft = repository(store("a", Option.pr(2)));
+        cut();
+
+        right.deleteById(id);
+
+        assertThat(left.findById(id)).as("with a sloppy quorum").isNotNull();
+        assertThatThrownBy(() -> strictLeft.findById(id)).isInstanceOf(QuorumException.class);
+    }
+
+    @Test
+    void document_livesWhileItsSessionIsUsed_andThenExpires() {
+        for (int i = 0; i < 2; i++) {
+            pass(TIMEOUT.minusSeconds(5));
+            request(right, "theme");
+        }
+
+        pass(TIMEOUT.plusMinutes(1));
+
+        assertThat(store("c").get(id).value()).isEmpty();
+    }
+
+    private void request(DynamoSessionRepository instance, String attribute) {
+        DynamoSession session = instance.findById(id);
+        session.setLastAccessedTime(now);
+        session.setAttribute(attribute, "set");
+        instance.save(session);
+    }
+
+    private void cut() {
+        for (String one : List.of("a", "b")) {
+            for (String other : List.of("c", "d", "e")) {
+                cluster.cut(one, other);
+                cluster.cut(other, one);
+            }
+        }
+        pass(DETECTION);
+    }
+
+    private void mend() {
+        cluster.mendLinks();
+        pass(DETECTION);
+    }
+
+    private void pass(Duration time) {
+        cluster.run(time);
+        now = now.plus(time);
+    }
+
+    private DynamoSessionRepository repository(Store<Document> store) {
+        return new DynamoSessionRepository(store, AttributeCodec.serializing(null, ""), TIMEOUT, () -> id, () -> now);
+    }
+
+    /** Returns a store whose calls let virtual time pass until they are done. */
+    @SuppressWarnings("unchecked")
+    private Store<Document> store(String node, Option... ofReads) {
+        AsyncStore<Document> async = cluster.node(node).store("sessions", Document.CODEC, Document.RECONCILER).async();
+        return (Store<Document>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
+            if (method.getName().equals("get")) {
+                arguments[1] = ofReads;
+            }
+            return cluster.await((CompletionStage<?>) AsyncStore.class.getMethod(method.getName(), method.getParameterTypes()).invoke(async, arguments), DETECTION);
+        });
+    }
+}
