@@ -103,7 +103,7 @@ final class NodeOpener {
         if (sharesProcess || !read.node().cluster().seeds().isEmpty()) {
             refuseAmongSeveral(config, read, transport, sharesProcess, problems);
         }
-        problems.addAll(read.storage().config().problems());
+        engine.ifPresent(found -> problems.addAll(read.storage().config().problems()));
         problems.addAll(read.transport().config().problems());
         NodeSettings settings = read.require(problems);
         if (opener == null || transport == null) {
