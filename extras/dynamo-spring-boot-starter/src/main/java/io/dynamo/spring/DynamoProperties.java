@@ -1,9 +1,9 @@
 package io.dynamo.spring;
 
-import io.dynamo.spi.PluginConfig;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.spi.PluginConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,29 +31,31 @@ final class DynamoProperties {
 
     private static final String SESSIONS = "http-session";
 
-private final Map<String, Setting> settings = new LinkedHashMap<>();
-private final Map<String, Setting> sessionSettings = new LinkedHashMap<>();
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private final Map<String, Setting> sessionSettings = new LinkedHashMap<>();
 
     /** Takes each setting from the first source that has it. A list counts as one setting, as it does in Spring. */
     DynamoProperties(Environment environment) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource iterable) {
                 propertiesOf(iterable).forEach((name, elements) -> addIfAbsent(name, elements, environment));
-}}}
+            }
+        }
+    }
 
-private void addIfAbsent(String name, List<ConfigurationProperty> elements, Environment environment) {
- if (name.startsWith(SESSIONS + ".")) {
-   sessionSettings.computeIfAbsent(name.substring(SESSIONS.length() + 1), absent -> setting(elements, environment));
- } else {
-   settings.computeIfAbsent(name, absent -> setting(elements, environment));
- }
-}
+    private void addIfAbsent(String name, List<ConfigurationProperty> elements, Environment environment) {
+        if (name.startsWith(SESSIONS + ".")) {
+            sessionSettings.computeIfAbsent(
+                    name.substring(SESSIONS.length() + 1), absent -> setting(elements, environment));
+        } else {
+            settings.computeIfAbsent(name, absent -> setting(elements, environment));
+        }
+    }
 
-/** Returns the settings of HTTP sessions, which the library does not know. */
-PluginConfig sessions() {
- return new PluginConfig(SESSIONS, sessionSettings);
-}
-
+    /** Returns the settings of HTTP sessions, which the library does not know. */
+    PluginConfig sessions() {
+        return new PluginConfig(SESSIONS, sessionSettings);
+    }
 
     /** Returns whether the properties describe a client, not a node. */
     boolean isClient() {

@@ -1,13 +1,13 @@
 package io.dynamo.spring;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
-import java.time.Instant;
-import java.time.Duration;
-import java.time.InstantSource;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
@@ -27,7 +27,12 @@ final class DynamoSession implements Session {
 
     private SessionState saved;
 
-    DynamoSession(@Nullable String savedId, SessionState saved, AttributeCodec codec, SessionIdGenerator ids, InstantSource clock) {
+    DynamoSession(
+            @Nullable String savedId,
+            SessionState saved,
+            AttributeCodec codec,
+            SessionIdGenerator ids,
+            InstantSource clock) {
         this.codec = codec;
         this.ids = ids;
         this.clock = clock;

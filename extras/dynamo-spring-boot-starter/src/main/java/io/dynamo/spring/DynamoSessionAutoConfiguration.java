@@ -1,14 +1,14 @@
 package io.dynamo.spring;
 
-import java.util.stream.Stream;
-import io.dynamo.spi.PluginConfig;
-import java.util.Objects;
-import java.util.List;
-import io.dynamo.api.Dynamo;
 import io.dynamo.api.ConfigException;
-import java.util.stream.Collectors;
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.document.Document;
+import io.dynamo.spi.PluginConfig;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -60,7 +60,9 @@ public final class DynamoSessionAutoConfiguration {
         ConversionService own = conversion.getIfAvailable();
         return new DynamoSessionRepository(
                 dynamo.store(store, Document.CODEC, Document.RECONCILER),
-                own != null ? new AttributeCodec(own) : AttributeCodec.serializing(context.getClassLoader(), patterns(allowed, context)),
+                own != null
+                        ? new AttributeCodec(own)
+                        : AttributeCodec.serializing(context.getClassLoader(), patterns(allowed, context)),
                 Objects.requireNonNullElse(timeout.getTimeout(), MapSession.DEFAULT_MAX_INACTIVE_INTERVAL),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
                 InstantSource.system());
@@ -68,7 +70,8 @@ public final class DynamoSessionAutoConfiguration {
 
     /** Adds the packages of the application to the configured patterns. */
     private static String patterns(String configured, ApplicationContext context) {
-        List<String> packages = AutoConfigurationPackages.has(context) ? AutoConfigurationPackages.get(context) : List.of();
+        List<String> packages =
+                AutoConfigurationPackages.has(context) ? AutoConfigurationPackages.get(context) : List.of();
         return Stream.concat(Stream.of(configured.split(",")), packages.stream().map(name -> name + ".**"))
                 .map(String::strip)
                 .collect(Collectors.joining(";"));

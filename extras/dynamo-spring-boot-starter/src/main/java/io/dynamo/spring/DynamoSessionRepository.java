@@ -1,16 +1,16 @@
 package io.dynamo.spring;
 
+import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
-import io.dynamo.api.Store;
-import java.util.Optional;
-import io.dynamo.api.Option;
 import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.time.Instant;
-import java.time.Duration;
-import io.dynamo.api.document.Document;
-import java.time.InstantSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.convert.ConversionException;
@@ -46,7 +46,11 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     private final InstantSource clock;
 
     DynamoSessionRepository(
-            Store<Document> store, AttributeCodec codec, Duration defaultTimeout, SessionIdGenerator ids, InstantSource clock) {
+            Store<Document> store,
+            AttributeCodec codec,
+            Duration defaultTimeout,
+            SessionIdGenerator ids,
+            InstantSource clock) {
         this.store = store;
         this.codec = codec;
         this.defaultTimeout = defaultTimeout;
@@ -97,10 +101,12 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
 
     @Override
     public void deleteById(String id) {
-        mark(id, document -> SessionState.in(document)
-                .map(state -> state.withoutAttributes().writeTo(document))
-                .orElse(document)
-                .set(REVOKED, "true"));
+        mark(
+                id,
+                document -> SessionState.in(document)
+                        .map(state -> state.withoutAttributes().writeTo(document))
+                        .orElse(document)
+                        .set(REVOKED, "true"));
     }
 
     private void create(String id, SessionState state) {
@@ -108,9 +114,12 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     }
 
     private void change(String id, SessionState before, SessionState after) {
-        write(id, after.timeout(), found -> found.map(document -> unmarked(document)
-                .map(state -> state.with(before, after).writeTo(document))
-                .orElse(document)));
+        write(
+                id,
+                after.timeout(),
+                found -> found.map(document -> unmarked(document)
+                        .map(state -> state.with(before, after).writeTo(document))
+                        .orElse(document)));
         if (!after.timeout().equals(before.timeout())) {
             mergeVersions(id);
         }
@@ -119,7 +128,9 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     /** Ends an id, and returns its state; empty if a logout or another change of id has ended it. */
     private Optional<SessionState> handOver(String formerId) {
         String successor = "\"" + UUID.randomUUID() + "\"";
-        return mark(formerId, document -> document.get(SUCCESSOR).isPresent() ? document : document.set(SUCCESSOR, successor))
+        return mark(
+                        formerId,
+                        document -> document.get(SUCCESSOR).isPresent() ? document : document.set(SUCCESSOR, successor))
                 .filter(document -> document.get(REVOKED).isEmpty())
                 .filter(document -> document.get(SUCCESSOR).equals(Optional.of(successor)))
                 .flatMap(SessionState::in);
@@ -131,7 +142,7 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
         return mergeVersions(id);
     }
 
-/** Updates a document and renews its lifetime. Does so again if its content turns out to need another one. */
+    /** Updates a document and renews its lifetime. Does so again if its content turns out to need another one. */
     private void write(String id, Duration life, UnaryOperator<Optional<Document>> change) {
         store.update(id, change, expiry(life))
                 .flatMap(DynamoSessionRepository::life)
@@ -147,7 +158,7 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
         return store.update(id, UnaryOperator.identity());
     }
 
-private static boolean isMarked(Document document) {
+    private static boolean isMarked(Document document) {
         return document.get(REVOKED).isPresent() || document.get(SUCCESSOR).isPresent();
     }
 
@@ -156,7 +167,8 @@ private static boolean isMarked(Document document) {
     }
 
     private static Optional<Duration> life(Document document) {
-        return SessionState.in(document).map(state -> isMarked(document) ? markedLife(state.timeout()) : state.timeout());
+        return SessionState.in(document)
+                .map(state -> isMarked(document) ? markedLife(state.timeout()) : state.timeout());
     }
 
     /** Beyond a cut that lasts one timeout, a request may still renew the session for another. */
@@ -164,7 +176,9 @@ private static boolean isMarked(Document document) {
         return timeout.multipliedBy(2);
     }
 
-private static Option expiry(Duration life) {
-        return life.isNegative() || life.toDays() > LIFETIME_DAYS_MAX ? Option.neverExpires() : Option.expiresAfter(life.plus(MARGIN));
+    private static Option expiry(Duration life) {
+        return life.isNegative() || life.toDays() > LIFETIME_DAYS_MAX
+                ? Option.neverExpires()
+                : Option.expiresAfter(life.plus(MARGIN));
     }
 }

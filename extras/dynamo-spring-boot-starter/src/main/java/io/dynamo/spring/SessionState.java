@@ -1,11 +1,11 @@
 package io.dynamo.spring;
 
-import java.util.Optional;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.time.Instant;
-import java.time.Duration;
 import io.dynamo.api.document.Document;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The content of a session, and its place in a document.

@@ -1,13 +1,14 @@
 package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
-import io.dynamo.api.Store;
-import java.nio.charset.StandardCharsets;
+
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import java.awt.Point;
+import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -22,7 +23,9 @@ import org.springframework.session.SessionRepository;
 class DynamoSessionAutoConfigurationTest {
     private final WebApplicationContextRunner application = new WebApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
-                    DynamoAutoConfiguration.class, DynamoSessionAutoConfiguration.class, SessionAutoConfiguration.class));
+                    DynamoAutoConfiguration.class,
+                    DynamoSessionAutoConfiguration.class,
+                    SessionAutoConfiguration.class));
 
     @Test
     void properties_chooseStoreTimeoutAndClasses() {
@@ -36,7 +39,8 @@ class DynamoSessionAutoConfigurationTest {
                     DynamoSession session = saved(context, new Point(1, 2));
 
                     assertThat(session.getMaxInactiveInterval()).hasMinutes(5);
-                    assertThat(store(context, "logins").get(session.getId()).expiresAt()).isPresent();
+                    assertThat(store(context, "logins").get(session.getId()).expiresAt())
+                            .isPresent();
                 });
     }
 
@@ -44,7 +48,10 @@ class DynamoSessionAutoConfigurationTest {
     void unknownProperty_isRefused() {
         application
                 .withPropertyValues("dynamo.http-session.stor=logins")
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("nearest known: http-session.store"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("nearest known: http-session.store"));
     }
 
     @Test
@@ -58,7 +65,10 @@ class DynamoSessionAutoConfigurationTest {
                 .run(context -> {
                     saved(context, 7);
 
-                    assertThat(context.getBean(DynamoSessionRepository.class).findById("seven").<Object>getAttribute("value")).isEqualTo("7");
+                    assertThat(context.getBean(DynamoSessionRepository.class)
+                                    .findById("seven")
+                                    .<Object>getAttribute("value"))
+                            .isEqualTo("7");
                 });
     }
 

@@ -1,25 +1,24 @@
 package io.dynamo.spring;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Test;
-import io.dynamo.api.Store;
-import java.util.Optional;
-import java.util.Map;
-import io.dynamo.api.LocalCluster;
-import java.util.List;
-import java.time.Instant;
-import io.dynamo.api.DynamoNode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.dynamo.api.DynamoConfig;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -29,7 +28,8 @@ class DynamoSessionRepositoryTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final Duration MONTH = Duration.ofDays(30);
 
-    private final LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("request.timeout", "10s"));
+    private final LocalCluster cluster =
+            DynamoNode.local(3, DynamoConfig.empty().with("request.timeout", "10s"));
     private final Store<Document> store = store("c");
     private Instant now = Instant.now();
     private Runnable race = () -> {};
@@ -63,10 +63,12 @@ class DynamoSessionRepositoryTest {
         request(b, session -> session.setAttribute("cart", "empty"));
         DynamoSession slow = a.findById(id);
 
-        meanwhile(isRaced, () -> request(b, session -> {
-            session.setAttribute("cart", "book");
-            session.removeAttribute("user");
-        }));
+        meanwhile(
+                isRaced,
+                () -> request(b, session -> {
+                    session.setAttribute("cart", "book");
+                    session.removeAttribute("user");
+                }));
         slow.setAttribute("theme", "dark");
         // Spring sets each session-scoped bean again that a request has only read.
         slow.setAttribute("cart", slow.getAttribute("cart"));
@@ -86,7 +88,9 @@ class DynamoSessionRepositoryTest {
         a.save(slow);
 
         assertThat(b.findById(id)).isNull();
-        assertThat(store.get(id).siblings()).as("no version can outlive the mark").hasSize(1);
+        assertThat(store.get(id).siblings())
+                .as("no version can outlive the mark")
+                .hasSize(1);
         assertThat(store.get(id).value().orElseThrow().children("/attributes")).doesNotContain("user");
     }
 
@@ -191,7 +195,8 @@ class DynamoSessionRepositoryTest {
 
     @Test
     void id_thatIsNoValidKey_findsNothing() {
-        assertThat(List.of("", "x".repeat(2_000))).allSatisfy(forged -> assertThat(a.findById(forged)).isNull());
+        assertThat(List.of("", "x".repeat(2_000)))
+                .allSatisfy(forged -> assertThat(a.findById(forged)).isNull());
     }
 
     @Test
@@ -251,17 +256,18 @@ class DynamoSessionRepositoryTest {
     /** Runs the pending race inside the function of the next update. */
     @SuppressWarnings("unchecked")
     private Store<Document> racing(Store<Document> real) {
-        return (Store<Document>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
-            if (method.getName().equals("update")) {
-                UnaryOperator<Optional<Document>> change = (UnaryOperator<Optional<Document>>) arguments[1];
-                arguments[1] = (UnaryOperator<Optional<Document>>) found -> {
-                    Runnable pending = race;
-                    race = () -> {};
-                    pending.run();
-                    return change.apply(found);
-                };
-            }
-            return method.invoke(real, arguments);
-        });
+        return (Store<Document>) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("update")) {
+                        UnaryOperator<Optional<Document>> change = (UnaryOperator<Optional<Document>>) arguments[1];
+                        arguments[1] = (UnaryOperator<Optional<Document>>) found -> {
+                            Runnable pending = race;
+                            race = () -> {};
+                            pending.run();
+                            return change.apply(found);
+                        };
+                    }
+                    return method.invoke(real, arguments);
+                });
     }
 }

@@ -1,21 +1,22 @@
 package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.regex.Pattern;
-import java.nio.file.Path;
-import java.util.List;
-import java.io.IOException;
-import io.dynamo.testkit.FreePorts;
-import java.util.concurrent.CompletableFuture;
+
 import io.dynamo.testkit.ChildProcess;
-import java.util.ArrayList;
+import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,28 +38,32 @@ class FormLoginIT {
     void start(@TempDir Path directory) throws IOException {
         Page.extractTo(directory);
         for (int port : List.of(a, b, c)) {
-            instances.add(new ChildProcess(directory, ChildProcess.java(List.of(
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    LoginApplication.class.getName(),
-                    "--spring.config.location=member.yml",
-                    "--INSTANCE=game-" + (port - a),
-                    "--dynamo.cluster.seeds=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(a + 3, b + 3, c + 3),
-                    "--dynamo.cluster.ready-timeout=90s",
-                    "--dynamo.request.timeout=10s",
-                    "--dynamo.transport.grpc.host=127.0.0.1",
-                    "--dynamo.transport.grpc.port=" + (port + 3),
-                    "--dynamo.storage.rocksdb.path=data-" + port,
-                    "--dynamo.storage.rocksdb.native-directory=native-" + port,
-                    "--server.address=127.0.0.1",
-                    "--server.port=" + port,
-                    "--management.endpoint.health.show-details=always",
-                    "--spring.security.user.name=alice",
-                    "--spring.security.user.password=secret"))));
+            instances.add(new ChildProcess(
+                    directory,
+                    ChildProcess.java(List.of(
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            LoginApplication.class.getName(),
+                            "--spring.config.location=member.yml",
+                            "--INSTANCE=game-" + (port - a),
+                            "--dynamo.cluster.seeds=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
+                                    .formatted(a + 3, b + 3, c + 3),
+                            "--dynamo.cluster.ready-timeout=90s",
+                            "--dynamo.request.timeout=10s",
+                            "--dynamo.transport.grpc.host=127.0.0.1",
+                            "--dynamo.transport.grpc.port=" + (port + 3),
+                            "--dynamo.storage.rocksdb.path=data-" + port,
+                            "--dynamo.storage.rocksdb.native-directory=native-" + port,
+                            "--server.address=127.0.0.1",
+                            "--server.port=" + port,
+                            "--management.endpoint.health.show-details=always",
+                            "--spring.security.user.name=alice",
+                            "--spring.security.user.password=secret"))));
         }
         instances.forEach(instance -> instance.awaitOutput("Started LoginApplication"));
         for (int port : List.of(a, b, c)) {
-            ChildProcess.patiently("all members are linked").until(() -> health(port).contains("\"ready\":true"));
+            ChildProcess.patiently("all members are linked")
+                    .until(() -> health(port).contains("\"ready\":true"));
         }
     }
 
@@ -71,13 +76,15 @@ class FormLoginIT {
     void login_withEachStepAtAnotherInstance_holdsAtAll_andRevokesTheFormerId() {
         Visitor alice = new Visitor();
         assertThat(target(alice.get(a, "/me"))).endsWith("/login");
-        assertThat(target(alice.post(c, "/login", form(alice, b, "/login") + "&username=alice&password=wrong"))).endsWith("/login?error");
+        assertThat(target(alice.post(c, "/login", form(alice, b, "/login") + "&username=alice&password=wrong")))
+                .endsWith("/login?error");
         Visitor thief = alice.copy();
         String form = form(alice, a, "/login?error") + "&username=alice&password=secret";
 
         assertThat(target(alice.post(b, "/login", form))).contains("/me");
 
-        assertThat(List.of(a, b, c)).allSatisfy(port -> assertThat(alice.get(port, "/me").body()).isEqualTo("alice[]"));
+        assertThat(List.of(a, b, c))
+                .allSatisfy(port -> assertThat(alice.get(port, "/me").body()).isEqualTo("alice[]"));
         // The token of the form is valid only in the former session.
         assertThat(target(thief.copy().post(c, "/login", form))).doesNotContain("/me");
         assertLoggedOut(thief, a, b, c);
@@ -133,7 +140,8 @@ class FormLoginIT {
     }
 
     private static void logOut(Visitor visitor, int port) {
-        assertThat(target(visitor.post(port, "/logout", form(visitor, port, "/logout")))).endsWith("/login?logout");
+        assertThat(target(visitor.post(port, "/logout", form(visitor, port, "/logout"))))
+                .endsWith("/login?logout");
     }
 
     /** Each request has the cookie as it is now, whatever an earlier answer has set. */
@@ -160,10 +168,17 @@ class FormLoginIT {
 
     /** Loads a page, and returns the hidden field of its form. */
     private static String form(Visitor visitor, int port, String path) {
-        return "_csrf=" + CSRF.matcher(visitor.get(port, path).body()).results().findFirst().orElseThrow().group(1);
+        return "_csrf="
+                + CSRF.matcher(visitor.get(port, path).body())
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1);
     }
 
     private static String target(HttpResponse<String> response) {
-        return response.headers().firstValue("Location").orElse("no redirect, but " + response.statusCode() + " " + response.body());
+        return response.headers()
+                .firstValue("Location")
+                .orElse("no redirect, but " + response.statusCode() + " " + response.body());
     }
 }

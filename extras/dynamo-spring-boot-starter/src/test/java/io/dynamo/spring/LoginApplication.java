@@ -1,8 +1,8 @@
 package io.dynamo.spring;
 
-import java.util.Collections;
 import jakarta.servlet.http.HttpSession;
 import java.security.Principal;
+import java.util.Collections;
 import java.util.concurrent.Semaphore;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -1,23 +1,23 @@
 package io.dynamo.spring;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import io.dynamo.api.Store;
-import io.dynamo.testkit.sim.SimulationProfile;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.api.QuorumException;
-import io.dynamo.api.Option;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.time.Instant;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.dynamo.api.AsyncStore;
-import org.junit.jupiter.api.BeforeEach;
+import io.dynamo.api.Option;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.testkit.sim.SimulatedCluster;
+import io.dynamo.testkit.sim.SimulationProfile;
 import java.lang.reflect.Proxy;
-import org.springframework.session.UuidSessionIdGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Runs sessions on five nodes in virtual time. A cut leaves a and b on one side; both sides have a sloppy quorum. */
 class SessionsSimTest {
@@ -35,9 +35,16 @@ class SessionsSimTest {
     void logIn() {
         pass(Duration.ofSeconds(5));
         // An id of which each side has an owner, and the right side two.
-        id = IntStream.range(0, 1_000).mapToObj(i -> "id-" + i)
-                .filter(key -> cluster.node("a").inspect().place("sessions", key).preferenceList().subList(0, 3).containsAll(List.of("a", "d", "e")))
-                .findFirst().orElseThrow();
+        id = IntStream.range(0, 1_000)
+                .mapToObj(i -> "id-" + i)
+                .filter(key -> cluster.node("a")
+                        .inspect()
+                        .place("sessions", key)
+                        .preferenceList()
+                        .subList(0, 3)
+                        .containsAll(List.of("a", "d", "e")))
+                .findFirst()
+                .orElseThrow();
         left = repository(store("a"));
         right = repository(store("e"));
         DynamoSession session = left.createSession();
@@ -131,12 +138,19 @@ class SessionsSimTest {
     /** Returns a store whose calls let virtual time pass until they are done. */
     @SuppressWarnings("unchecked")
     private Store<Document> store(String node, Option... ofReads) {
-        AsyncStore<Document> async = cluster.node(node).store("sessions", Document.CODEC, Document.RECONCILER).async();
-        return (Store<Document>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
-            if (method.getName().equals("get")) {
-                arguments[1] = ofReads;
-            }
-            return cluster.await((CompletionStage<?>) AsyncStore.class.getMethod(method.getName(), method.getParameterTypes()).invoke(async, arguments), DETECTION);
-        });
+        AsyncStore<Document> async = cluster.node(node)
+                .store("sessions", Document.CODEC, Document.RECONCILER)
+                .async();
+        return (Store<Document>) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("get")) {
+                        arguments[1] = ofReads;
+                    }
+                    return cluster.await(
+                            (CompletionStage<?>) AsyncStore.class
+                                    .getMethod(method.getName(), method.getParameterTypes())
+                                    .invoke(async, arguments),
+                            DETECTION);
+                });
     }
 }

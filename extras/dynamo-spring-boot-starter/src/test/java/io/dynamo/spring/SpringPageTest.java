@@ -61,8 +61,7 @@ class SpringPageTest {
                                 "--server.port=" + port,
                                 "--management.endpoint.health.show-components=always",
                                 "--management.endpoints.web.exposure.include=health,metrics")) {
-            assertThat(visitor.post(port, "/players/alice/motto", "text=hello").body())
-                    .isEqualTo("hello");
+            assertThat(visitor.post(port, "/players/alice/reward", "").body()).isEqualTo("{\"coins\":5}");
             assertThat(visitor.get(port, "/actuator/health/readiness").body())
                     .contains("\"dynamo\":{\"status\":\"UP\"}");
             assertThat(visitor.get(port, "/actuator/metrics/dynamo.writes").body())

@@ -19,13 +19,15 @@ final class Visitor {
             .build();
 
     /** Returns a visitor who has stolen the current cookies. */
-Visitor copy() {
- Visitor thief = new Visitor();
- cookies.getCookieStore().getCookies().forEach(cookie -> thief.cookies.getCookieStore().add(URI.create("http://127.0.0.1"), cookie));
- return thief;
-}
+    Visitor copy() {
+        Visitor thief = new Visitor();
+        cookies.getCookieStore()
+                .getCookies()
+                .forEach(cookie -> thief.cookies.getCookieStore().add(URI.create("http://127.0.0.1"), cookie));
+        return thief;
+    }
 
-HttpResponse<String> get(int port, String path) {
+    HttpResponse<String> get(int port, String path) {
         return send(request(port, path)).join();
     }
 
