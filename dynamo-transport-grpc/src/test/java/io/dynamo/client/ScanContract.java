@@ -1,5 +1,7 @@
 package io.dynamo.client;
 
+import java.util.TreeSet;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,5 +134,17 @@ abstract class ScanContract extends StoreFixture {
                 .hasMessageContaining(message));
         assertThatThrownBy(() -> store.async().scan("", 0).toCompletableFuture().join())
                 .hasRootCauseMessage("limit = 0; allowed: at least 1");
+    }
+
+    @Test
+    void keys_coverTheWholeCluster() {
+        Store<String> store = texts("listed");
+        Set<String> written = new TreeSet<>();
+        for (int i = 0; i < 300; i++) {
+            store.put("k" + i, "v", Context.none());
+            written.add("k" + i);
+        }
+        assertThat(store.keys()).containsExactlyInAnyOrderElementsOf(written);
+        assertThat(store.async().keys().toCompletableFuture().join()).containsExactlyInAnyOrderElementsOf(written);
     }
 }

@@ -35,8 +35,10 @@ public final class VirtualHosts {
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
     private final VirtualClock clock = new VirtualClock(0, 0);
-    private final Map<Integer, Runnable> stops = new TreeMap<>();
+    private final Map<Integer, Running> running = new TreeMap<>();
     private int starts;
+
+    private record Running(CompletableFuture<NodeCore> started, Runnable kill) {}
 
     /**
      * Creates a network without nodes.
@@ -63,20 +65,31 @@ public final class VirtualHosts {
         NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
         CompletableFuture<NodeCore> started =
                 NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
-        stops.put(port, () -> {
-            if (started.isDone() && !started.isCompletedExceptionally()) {
-                await(await(started).drain(Duration.ofSeconds(1).toNanos()));
-            }
+        running.put(port, new Running(started, () -> {
             runtime.die();
             transport.close();
             engine.close();
-        });
+        }));
         return started.thenApply(core -> new EmbeddedNode(core, () -> {}));
     }
 
     /** Stops the node on a port cleanly, even one that has not found its cluster, and closes its engine. */
     public void stop(int port) {
-        Objects.requireNonNull(stops.remove(port), "no node runs on this port").run();
+        CompletableFuture<NodeCore> started = on(port).started();
+        if (started.isDone() && !started.isCompletedExceptionally()) {
+            await(await(started).drain(Duration.ofSeconds(1).toNanos()));
+        }
+        kill(port);
+    }
+
+    /** Ends the node on a port in the middle of its work, and closes its engine. */
+    public void kill(int port) {
+        on(port).kill().run();
+        running.remove(port);
+    }
+
+    private Running on(int port) {
+        return Objects.requireNonNull(running.get(port), "no node runs on this port");
     }
 
     /** Changes the delays and losses of frames, and mends all cuts. */

@@ -150,4 +150,10 @@ final class Deployment {
                 .forEach(id ->
                         assertThat(found(id, written)).as("keys through %s", id).isEqualTo(written));
     }
+
+    /** Ends a node without warning. Its disk keeps what it has acknowledged. */
+    void kill(String id) {
+        hosts.kill(ports.get(id));
+        nodes.remove(id);
+    }
 }

@@ -49,7 +49,7 @@ public final class Operators {
     private final CheckedLoad load;
     private final DeployedStores stores;
     private final Map<String, Backup> backups = new TreeMap<>();
-    private final StringBuilder story = new StringBuilder();
+    private final Story story;
     private List<String> seeds = List.of();
     private char nextId = 'a';
     private int nextPort = 20;
@@ -57,6 +57,7 @@ public final class Operators {
     private Operators(long seed) {
         hosts = new VirtualHosts(seed);
         random = new Random(seed * 0x9E3779B97F4A7C15L);
+        story = new Story(hosts);
         isInMemory = random.nextBoolean();
         live = new Deployment(hosts, CheckedLoad.PREFIX, isInMemory);
         test = new Deployment(hosts, TEST_PREFIX, false);
@@ -67,16 +68,7 @@ public final class Operators {
     /** Runs one seed. The report has the first violation, and what the operator did until then. */
     public static Simulation.Report run(long seed) {
         Operators run = new Operators(seed);
-        List<String> violations = List.of();
-        try {
-            run.makeMistakes();
-        } catch (AssertionError | RuntimeException e) {
-            run.note("the violation");
-            violations = List.of(e.toString().replaceAll("\\s+", " "));
-        }
-        long events = run.hosts.events();
-        String hash = Integer.toHexString(run.story.toString().hashCode()) + events;
-        return new Simulation.Report(seed, violations, hash, events, 0, run.story.toString());
+        return run.story.report(seed, run::makeMistakes);
     }
 
     private List<Runnable> mistakes() {
@@ -124,7 +116,7 @@ public final class Operators {
         }
         List<String> ids = shuffled(live.ports.keySet());
         useAsSeeds(ids.subList(0, 2 + random.nextInt(2)));
-        note(ids + (isInMemory ? " start in memory" : " start on disks") + ", with the seeds " + seeds);
+        story.note(ids + (isInMemory ? " start in memory" : " start on disks") + ", with the seeds " + seeds);
         shuffled(ids).forEach(this::start);
         live.awaitReady();
         load.survive(1);
@@ -159,7 +151,7 @@ public final class Operators {
         String stranger = test.engines.containsKey(id) ? id : "c";
         maybeCut();
         pause();
-        note("node " + stranger + " of the other cluster gets the address of " + id);
+        story.note("node " + stranger + " of the other cluster gets the address of " + id);
         live.stop(id);
         test.start(stranger, live.ports.get(id));
         pause();
@@ -189,7 +181,7 @@ public final class Operators {
 
     private void restart(String id, String[] settings) {
         live.awaitReady();
-        note(id + " restarts with " + List.of(settings));
+        story.note(id + " restarts with " + List.of(settings));
         live.stop(id);
         maybeCut();
         live.start(id, live.ports.get(id), settings);
@@ -221,7 +213,7 @@ public final class Operators {
     private void changeAllAddresses() {
         List<String> ids = shuffled(live.running());
         pause();
-        note("all addresses change");
+        story.note("all addresses change");
         ids.forEach(live::stop);
         ids.forEach(id -> live.ports.put(id, nextPort++));
         useAsSeeds(seeds);
@@ -290,7 +282,7 @@ public final class Operators {
     }
 
     private void comeBack(List<String> removed) {
-        note(removed + " come back");
+        story.note(removed + " come back");
         Deployment ghosts = new Deployment(hosts, CheckedLoad.PREFIX, false).seeds(ports(seeds));
         ghosts.engines.putAll(live.engines);
         removed.forEach(id -> ghosts.start(id, live.ports.get(id)));
@@ -306,7 +298,7 @@ public final class Operators {
             useAsSeeds(live.running());
             while (live.running().size() < wanted) {
                 String id = String.valueOf(nextId++);
-                note(id + " joins");
+                story.note(id + " joins");
                 live.start(id, nextPort++);
                 maybeCut();
                 pause();
@@ -325,7 +317,8 @@ public final class Operators {
 
     /** Cuts begin only when the command has been judged: a member behind a cut cannot be told from a dead one. */
     private void command(String through, MemberChange change) {
-        note(change.kind() + " " + change.nodes() + " through " + through + (change.isForced() ? ", forced" : ""));
+        story.note(
+                change.kind() + " " + change.nodes() + " through " + through + (change.isForced() ? ", forced" : ""));
         ClusterAdmin admin = live.node(through).admin();
         long before = admin.members().number();
         CompletableFuture<Membership> ended = admin.change(change).toCompletableFuture();
@@ -338,7 +331,7 @@ public final class Operators {
     private void destroy(List<String> ids, String what) {
         load.survive(ids.size());
         pause();
-        note(ids + " " + what);
+        story.note(ids + " " + what);
         ids.forEach(live::stop);
         load.survive(1);
     }
@@ -355,7 +348,7 @@ public final class Operators {
             List<String> ids = shuffled(live.running());
             List<String> side = ids.subList(0, 1 + random.nextInt(ids.size() / 2));
             Duration time = Duration.ofMillis(500 + random.nextInt(12_000));
-            note(side + " are cut off for " + time.toMillis() + " ms");
+            story.note(side + " are cut off for " + time.toMillis() + " ms");
             for (String other : ids.subList(side.size(), ids.size())) {
                 side.forEach(id -> hosts.cut(live.ports.get(id), live.ports.get(other), time));
             }
@@ -395,9 +388,5 @@ public final class Operators {
 
     private void pause() {
         live.run(Duration.ofMillis(random.nextInt(6_000)));
-    }
-
-    private void note(String what) {
-        story.append(hosts.now().toMillis()).append(" ms: ").append(what).append('\n');
     }
 }

@@ -2,7 +2,7 @@ package io.dynamo.testkit.planted;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
-import io.dynamo.testkit.sim.Simulation;
+import io.dynamo.testkit.sim.AllProfiles;
 import java.lang.reflect.Method;
 import java.util.List;
 import org.junit.jupiter.engine.JupiterTestEngine;
@@ -49,7 +49,7 @@ final class PatchedProduct {
     /** Simulates one seed and returns the violations. */
     List<String> simulate(long seed, String profile) {
         try {
-            Object report = loader.loadClass(Simulation.class.getName())
+            Object report = loader.loadClass(AllProfiles.class.getName())
                     .getMethod("run", long.class, String.class)
                     .invoke(null, seed, profile);
             List<?> violations =

@@ -25,7 +25,8 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         AntiEntropyBugs.ALL,
                         RecoveryBugs.ALL,
                         MembershipBugs.ALL,
-                        PurgeBugs.ALL)
+                        PurgeBugs.ALL,
+                        DocumentBugs.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

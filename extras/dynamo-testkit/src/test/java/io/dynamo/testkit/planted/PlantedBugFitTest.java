@@ -3,7 +3,7 @@ package io.dynamo.testkit.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.dynamo.testkit.sim.Simulation;
+import io.dynamo.testkit.sim.AllProfiles;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,7 +18,7 @@ class PlantedBugFitTest {
             Patch.applyAll(bug.patches());
             bug.test().ifPresent(test -> test.in(getClass().getClassLoader()));
         });
-        assertThat(bug.profile()).as(bug.name()).isIn(Simulation.profiles());
+        assertThat(bug.profile()).as(bug.name()).isIn(AllProfiles.names());
     }
 
     static List<PlantedBug> bugs() {

@@ -1,6 +1,5 @@
 package io.dynamo.testkit.sim;
 
-import io.dynamo.testkit.change.Operators;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -70,8 +69,7 @@ final class SeedBlock {
         while (next <= last) {
             for (; asked <= last && asked < next + AHEAD; asked++) {
                 long seed = asked;
-                runs.submit(
-                        () -> profile.equals(Operators.PROFILE) ? Operators.run(seed) : Simulation.run(seed, profile));
+                runs.submit(() -> AllProfiles.run(seed, profile));
             }
             Simulation.Report done = runs.take().get();
             early.put(done.seed(), done);

@@ -1,8 +1,6 @@
 package io.dynamo.testkit.sim;
 
-import io.dynamo.testkit.change.Operators;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -72,8 +70,7 @@ final class Simulate {
             throw new IllegalArgumentException(
                     "--seeds = '" + seeds + "'; allowed: one seed, or a range such as 1..2000");
         }
-        List<String> profiles = new ArrayList<>(Simulation.profiles());
-        profiles.add(Operators.PROFILE);
+        List<String> profiles = AllProfiles.names();
         if (!profiles.contains(profile)) {
             throw new IllegalArgumentException("--profile = " + profile + "; allowed: " + profiles);
         }
@@ -97,8 +94,9 @@ final class Simulate {
     }
 
     private String story(long seed) {
-        if (arguments.profile().equals(Operators.PROFILE)) {
-            return "seed " + seed + "\n" + Operators.run(seed).timelines();
+        if (AllProfiles.hasOwnSteps(arguments.profile())) {
+            return "seed " + seed + "\n"
+                    + AllProfiles.run(seed, arguments.profile()).timelines();
         }
         err.println("looking for the smallest list of steps that breaks seed " + seed);
         return FailureReport.of(seed, arguments.profile());
