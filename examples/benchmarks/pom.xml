@@ -15,6 +15,8 @@
 
   <properties>
     <main.class>org.openjdk.jmh.Main</main.class>
+    <!-- SoakIT is long enough for the optimizing compiler. -->
+    <it.jit />
   </properties>
 
   <dependencies>

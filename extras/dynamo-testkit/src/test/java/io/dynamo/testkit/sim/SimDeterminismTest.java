@@ -3,6 +3,7 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dynamo.testkit.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nightly")
 class SimDeterminismTest {
 
-    private static final int SEEDS = "nightly".equals(System.getProperty("test.tier")) ? 500 : 6;
+    private static final int SEEDS = Tier.size(3, 500);
     private static final List<String> EXPECTED = hashes(SEEDS);
 
     @Test

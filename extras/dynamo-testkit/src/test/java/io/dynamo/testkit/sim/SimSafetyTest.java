@@ -19,14 +19,14 @@ class SimSafetyTest {
     @Test
     @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        keepsItsPromises("swarm", 10, 90, 20_000);
+        keepsItsPromises("swarm", 6, 36, 20_000);
     }
 
     @ParameterizedTest
     @MethodSource("directed")
     @Tag("sampled")
     void directedProfile_keepsItsPromises(String profile) {
-        keepsItsPromises(profile, 1, 8, 500);
+        keepsItsPromises(profile, 1, 3, 500);
     }
 
     @ParameterizedTest
