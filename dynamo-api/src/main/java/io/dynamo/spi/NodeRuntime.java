@@ -95,8 +95,8 @@ public interface NodeRuntime {
      * @param stage the stage; it normally completes by itself within the limit
      * @param limitNanos the longest time to wait, in case the stage never completes; 0 or less for a stage that is
      *     complete already
-     * @throws IllegalStateException if called by one of the runtime's own threads, even if the stage is complete, or on
-     *     a virtual runtime. Callbacks may call it
+     * @throws IllegalStateException if called by one of the runtime's own threads, even if the stage is complete.
+     *     Callbacks may call it, except on a virtual runtime
      * @throws InterruptedException if interrupted; the thread's interrupt flag stays set and the stage continues
      * @throws TimeoutException if the limit has passed; the stage continues
      */

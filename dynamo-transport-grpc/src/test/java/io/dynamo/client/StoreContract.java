@@ -32,8 +32,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -452,7 +450,6 @@ abstract class StoreContract extends ScanContract {
         assertThat(last.get("k").siblings()).containsExactly("aa last");
         assertThat(dynamo.admin().stores()).contains(new StoreView("newest", StoreMode.LWW, 3));
     }
-
 
     @Test
     void callbacks_mayWaitForOtherOperations() {

@@ -7,6 +7,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.Address;
@@ -85,20 +86,21 @@ final class Members {
     }
 
     /** Returns the settings with which a node starts now. They have the current addresses of the other nodes. */
-    NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, SimulationProfile profile) {
+    NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, NodeSettings own) {
         // A member that began alone needs seeds to find the others after the loss of its disk.
         boolean needsSeeds = starting.hasJoined || configured.size() == 1 && starting.wipes > 0;
         if (!needsSeeds) {
             List<NodeSettings.Member> members = configured.stream()
                     .map(one -> cluster.machine(one.id()).member)
                     .toList();
-            return SimulatedSettings.of(starting.member.id(), members, profile);
+            return own.with(own.cluster().preset(members, Origin.NONE));
         }
-        List<NodeSettings.Member> seeds = cluster.machines().stream()
+        List<Address> seeds = cluster.machines().stream()
                 .filter(machine -> machine != starting && !gone.contains(machine.member.id()))
-                .map(machine -> machine.member)
+                .map(machine -> machine.member.address())
                 .toList();
-        return SimulatedSettings.joining(starting.member, seeds, profile);
+        return own.with(
+                own.cluster().preset(List.of(starting.member), Origin.NONE).joining(seeds));
     }
 
     /** Returns the nodes that have left for good. Their processes have ended. */

@@ -1,18 +1,25 @@
 package io.dynamo.testkit.sim;
 
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.core.config.LoadedConfig;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -20,31 +27,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a whole cluster in virtual time, for deterministic tests. Time passes only during {@link #run},
- * {@link #runUntil} and {@link #await}. The same seed and the same calls give the same run, byte for byte.
+ * Runs a whole cluster in virtual time, for deterministic tests. Time passes only during blocking calls of its nodes,
+ * and in methods that say so. The same seed and the same calls give the same run, byte for byte.
  *
  * <pre>{@code
- * SimulatedCluster cluster = new SimulatedCluster(42, SimulationProfile.calm());
- * cluster.settle();
- * AsyncStore<Cart> carts = cluster.node("a").store("carts", CODEC, RECONCILER).async();
+ * SimulatedCluster cluster = SimulatedCluster.start(42, 3, DynamoConfig.load(Path.of("dynamo.conf")));
+ * Shop shop = new Shop(cluster.open("a"));
  * cluster.isolate("b");
- * ReadResult<Cart> read = cluster.await(carts.get("alice"), Duration.ofSeconds(5));
+ * shop.add("alice", "book");
  * }</pre>
  *
- * <p>Use the asynchronous stores of the nodes: a blocking call fails. All stores keep siblings, except
- * {@link #LWW_STORE}.
- *
- * <p>Thread: one.
+ * <p>Thread: one. Callbacks and scheduled tasks run on it while time passes, so they must not block. Wait for an
+ * asynchronous call with {@link #await}: its own {@code join} would wait forever.
  */
 public final class SimulatedCluster {
 
-    /** The name of the last-write-wins store. */
+    /** The name of the last-write-wins store, in a cluster with the simulator's own settings. */
     public static final String LWW_STORE = "latest";
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
     private final SimulationProfile profile;
+    private final @Nullable DynamoConfig config;
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
     private List<NodeSettings.Member> members;
@@ -53,14 +58,19 @@ public final class SimulatedCluster {
     private BiConsumer<String, WriteBatch> tap = (id, batch) -> {};
 
     /**
-     * Creates a cluster and starts its nodes, which connect as soon as time passes. The cluster applies the profile's
+     * Creates a cluster with the simulator's own settings. Its nodes connect as soon as time passes. It applies the profile's
      * faults of frames, batches and clocks. Faults of nodes and links, and clients, are up to the caller.
      * {@link Simulation#run(long, SimulationProfile)} adds faults, clients and checks.
      *
      * @param seed the seed of all random decisions
      */
     public SimulatedCluster(long seed, SimulationProfile profile) {
+        this(seed, profile, null);
+    }
+
+    private SimulatedCluster(long seed, SimulationProfile profile, @Nullable DynamoConfig config) {
         this.profile = profile;
+        this.config = config;
         this.scheduler = new VirtualScheduler(seed);
         this.network = new VirtualNetwork(scheduler, profile.network());
         this.members = SimulatedSettings.members(profile.shape().nodes());
@@ -76,8 +86,62 @@ public final class SimulatedCluster {
         machines.values().forEach(this::start);
     }
 
+    /**
+     * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready.
+     *
+     * <p>Ids, addresses, seeds, zones and weights are the simulator's, and so are the network and the disks. Of the
+     * storage settings only one thing counts: a node with the memory engine loses its data when it stops.
+     *
+     * @param seed the seed of all random decisions
+     * @param nodes the number of nodes, 1 to 26; they are named {@code a}, {@code b}, and so on
+     * @param config the configuration of one of the application's nodes
+     * @throws io.dynamo.api.ConfigException if a setting is wrong
+     */
+    public static SimulatedCluster start(long seed, int nodes, DynamoConfig config) {
+        SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
+        SimulatedCluster cluster = new SimulatedCluster(seed, calm, Objects.requireNonNull(config, "config"));
+        if (!cluster.settle()) {
+            throw new IllegalStateException("the nodes are not ready after " + SETTLE_LIMIT + " of virtual time");
+        }
+        return cluster;
+    }
+
     void start(SimulatedMachine machine) {
-        machine.start(this, profile.shape(), memberChanges.settings(machine, members, profile));
+        NodeSettings own;
+        if (config == null) {
+            own = SimulatedSettings.of(machine.member.id(), members, profile);
+        } else {
+            LoadedConfig loaded = SettingsReader.read(config.with("node.id", machine.member.id()));
+            own = loaded.require(List.of());
+            machine.disk.waitingMax = Integer.MAX_VALUE;
+            if (loaded.storage().name().equals("memory")) {
+                machine.disk.wipe();
+            }
+        }
+        machine.start(this, profile.shape(), memberChanges.settings(machine, members, own));
+    }
+
+    /**
+     * Returns a node for an application. If the node is down, this starts it and lets time pass, as {@link
+     * DynamoNode#open} would. Do not use the nodes and stores from before a crash.
+     *
+     * @throws IllegalStateException if the node cannot start
+     */
+    public DynamoNode open(String id) {
+        if (node(id) == null) {
+            restart(id);
+            if (!runUntil(() -> node(id) != null, SETTLE_LIMIT)) {
+                throw new IllegalStateException(
+                        "node " + id + " is not open after " + SETTLE_LIMIT + " of virtual time");
+            }
+            EmbeddedNode node = Objects.requireNonNull(machine(id).node());
+            Readiness.await(
+                    node,
+                    node.core().runtime(),
+                    node.core().settings().cluster().readyTimeout(),
+                    ids().size() - 1);
+        }
+        return Objects.requireNonNull(node(id));
     }
 
     /**
@@ -190,17 +254,8 @@ public final class SimulatedCluster {
         SimulatedMachine.Run run = machine.run;
         if (run != null && run.core != null && !run.isStopping) {
             run.isStopping = true;
-            var unused = run.core.drain(STOP_LIMIT.toNanos()).whenComplete((done, failure) -> {
-                if (machine.run == run) {
-                    stopNow(machine);
-                }
-            });
+            var unused = run.core.drain(STOP_LIMIT.toNanos()).whenComplete((done, failure) -> machine.stopCleanly(run));
         }
-    }
-
-    private static void stopNow(SimulatedMachine machine) {
-        machine.stop();
-        machine.disk.syncAll();
     }
 
     /** Starts a node with its current disk. Does nothing if the node is running, or was removed from the cluster. */
@@ -304,7 +359,7 @@ public final class SimulatedCluster {
             machine.disk.slow(1);
             machine.disk.full(false);
             if (machine.isStopping()) {
-                stopNow(machine);
+                machine.stopCleanly(machine.run);
             }
         }
         ids().forEach(this::restart);
@@ -337,11 +392,7 @@ public final class SimulatedCluster {
         if (!runUntil(future::isDone, limit)) {
             throw new IllegalStateException("not done after " + limit + " of virtual time");
         }
-        try {
-            return future.getNow(null);
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+        return VirtualRuntime.resultOf(future);
     }
 
     /**
@@ -360,6 +411,11 @@ public final class SimulatedCluster {
      */
     public Duration now() {
         return Duration.ofNanos(scheduler.nowNanos());
+    }
+
+    /** Returns a clock for the application. It shows the wall time of a node whose clock is right, and begins in 2020. */
+    public InstantSource clock() {
+        return () -> Instant.ofEpochMilli(VirtualClock.WALL_START_MILLIS).plus(now());
     }
 
     /** Returns the number of events so far. */

@@ -94,7 +94,7 @@ final class SimulatedMachine {
         var unused = started.whenComplete((core, failure) -> {
             if (failure == null) {
                 starting.core = core;
-                starting.node = new EmbeddedNode(core, this::stop);
+                starting.node = new EmbeddedNode(core, () -> stopCleanly(starting));
             } else {
                 // A disk error at startup ends the process; a supervisor restarts it.
                 cluster.crash(member.id());
@@ -123,6 +123,14 @@ final class SimulatedMachine {
             isOpening = others > 0 && node.health().missing().size() == others;
         }
         return isOpening ? null : node;
+    }
+
+    /** Ends a process whose node has drained, unless it has crashed meanwhile. */
+    void stopCleanly(@Nullable Run ending) {
+        if (run == ending) {
+            stop();
+            disk.syncAll();
+        }
     }
 
     /** Kills the process, without notice to other nodes. */

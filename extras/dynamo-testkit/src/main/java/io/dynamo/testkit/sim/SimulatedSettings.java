@@ -102,13 +102,6 @@ final class SimulatedSettings {
                 new TreeMap<>());
     }
 
-    /** Returns the settings of a node that joins the cluster of some members. */
-    static NodeSettings joining(NodeSettings.Member self, List<NodeSettings.Member> seeds, SimulationProfile profile) {
-        NodeSettings settings = of(self.id(), List.of(self), profile);
-        return settings.with(settings.cluster()
-                .joining(seeds.stream().map(NodeSettings.Member::address).toList()));
-    }
-
     static Duration idTtl(SimulationProfile.Bounds bounds) {
         if (bounds.purgeEvery().isZero()) {
             return Duration.ofMinutes(5);

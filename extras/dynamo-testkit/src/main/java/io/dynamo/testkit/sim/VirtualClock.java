@@ -4,7 +4,7 @@ package io.dynamo.testkit.sim;
 final class VirtualClock {
 
     // 2020-09-13; any fixed time works.
-    private static final long WALL_START_MILLIS = 1_600_000_000_000L;
+    static final long WALL_START_MILLIS = 1_600_000_000_000L;
     private static final long MILLION = 1_000_000;
 
     private final long driftPpm;

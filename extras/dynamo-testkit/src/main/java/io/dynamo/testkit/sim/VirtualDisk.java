@@ -17,6 +17,9 @@ final class VirtualDisk {
 
     private static final int SLOW_FACTOR = 100;
 
+    /** How many writes may wait. It is low by default, so that simulations meet the refusal. */
+    int waitingMax = 12;
+
     private final SeededRandom random;
     private DiskImage durable = new DiskImage();
     private DiskImage visible = new DiskImage();

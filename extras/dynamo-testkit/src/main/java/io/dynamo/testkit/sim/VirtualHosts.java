@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * Runs nodes with your own settings and storage engines in virtual time, on a network that is calm at first.
  * Unlike {@link SimulatedCluster} it shortens no interval, so that it shows what weeks do to a real engine.
  *
- * <p>A node's address is {@code virtual:PORT}. Use the asynchronous stores of the nodes: a blocking call fails.
+ * <p>A node's address is {@code virtual:PORT}.  A blocking call lets virtual time pass.
  *
  * <p>Thread: one.
  */

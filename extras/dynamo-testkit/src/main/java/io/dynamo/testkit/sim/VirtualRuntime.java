@@ -1,8 +1,11 @@
 package io.dynamo.testkit.sim;
 
 import io.dynamo.spi.NodeRuntime;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -79,9 +82,26 @@ final class VirtualRuntime implements NodeRuntime {
         return this::execute;
     }
 
+    /** Lets virtual time pass, for all nodes. */
     @Override
-    public <T> T await(CompletionStage<T> stage, long limitNanos) {
-        throw new IllegalStateException(
-                "a blocking call cannot wait in virtual time: use Store.async() and" + " SimulatedCluster.await");
+    public <T> T await(CompletionStage<T> stage, long limitNanos) throws TimeoutException {
+        if (scheduler.isInEvent()) {
+            throw new IllegalStateException(
+                    "a callback or a scheduled task cannot block in virtual time: use Store.async() in it");
+        }
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        if (!scheduler.runTo(scheduler.nowNanos() + Math.min(limitNanos, Long.MAX_VALUE / 2), future::isDone)) {
+            throw new TimeoutException();
+        }
+        return resultOf(future);
+    }
+
+    /** Returns the result of a future that is done, or throws its failure. */
+    static <T> T resultOf(CompletableFuture<T> done) {
+        try {
+            return done.getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 }

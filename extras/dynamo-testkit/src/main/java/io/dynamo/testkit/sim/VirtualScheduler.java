@@ -16,6 +16,7 @@ final class VirtualScheduler {
     private long nowNanos;
     private long sequence;
     private long happened;
+    private int running;
 
     VirtualScheduler(long seed) {
         this.seed = seed;
@@ -28,6 +29,11 @@ final class VirtualScheduler {
     /** Returns the number of events so far. */
     long happened() {
         return happened;
+    }
+
+    /** Returns whether the caller is an event. */
+    boolean isInEvent() {
+        return running > 0;
     }
 
     /** Returns a random stream that depends only on the seed and the label. */
@@ -95,7 +101,12 @@ final class VirtualScheduler {
             }
             task = null;
             happened++;
-            what.run();
+            running++;
+            try {
+                what.run();
+            } finally {
+                running--;
+            }
         }
 
         /** Reschedules the event after all others of that time, so that delayed events stay in order. */

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** A storage engine on a virtual disk, for one incarnation of a node. It refuses writes while too many are queued. */
 final class VirtualStorageEngine implements StorageEngine {
 
-    private static final int WAITING_MAX = 12;
-
     private final VirtualScheduler scheduler;
     private final VirtualRuntime runtime;
     private final VirtualDisk disk;
@@ -64,7 +62,7 @@ final class VirtualStorageEngine implements StorageEngine {
             completion.accept(closed());
             return;
         }
-        if (waiting >= WAITING_MAX) {
+        if (waiting >= disk.waitingMax) {
             completion.accept(new StorageException("too many writes wait for a virtual disk", null));
             return;
         }

@@ -7,7 +7,6 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
@@ -127,14 +126,6 @@ class SimulatedClusterTest {
         cluster.run(SOON);
         assertThat(cluster.await(store("b").get("k", Option.r(1)), SOON).siblings())
                 .containsExactly("v");
-    }
-
-    @Test
-    void blockingCall_isRefused_andSaysWhatToDo() {
-        DynamoNode node = Objects.requireNonNull(cluster.node("a"));
-        assertThatThrownBy(() -> node.store("things", CODEC, SIBLINGS).get("k"))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("Store.async()");
     }
 
     @Test
