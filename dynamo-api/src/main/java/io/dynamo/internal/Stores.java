@@ -1,10 +1,12 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.NodeRuntime;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
@@ -29,6 +32,7 @@ public final class Stores {
     private final LongSupplier clusterMillis;
     private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
+    private final Map<String, TypedStore<Document>> served = new ConcurrentHashMap<>();
     private final AtomicLong ids;
 
     /**
@@ -73,6 +77,14 @@ public final class Stores {
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
     public ByteStore serve(String name, ByteStore bytes) {
         return new ServedStore(this, bytes, name);
+    }
+
+    /** See {@link io.dynamo.spi.ClientService#documents}. */
+    public AsyncStore<Document> serveDocuments(String name, Supplier<ByteStore> bytes) {
+        checkName(name);
+        return served.computeIfAbsent(
+                        name, same -> new TypedStore<>(this, bytes.get(), name, Document.CODEC, Document.RECONCILER))
+                .async();
     }
 
     /** Throws if a store cannot have this name. */

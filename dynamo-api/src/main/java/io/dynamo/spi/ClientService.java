@@ -1,9 +1,11 @@
 package io.dynamo.spi;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Health;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,6 +24,14 @@ public interface ClientService {
      * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
     ByteStore store(String name, StoreMode mode);
+
+    /**
+     * Opens a store of documents, for changes that the node makes on behalf of a client. The application may have the same
+     * store open with any codec.
+     *
+     * @throws IllegalArgumentException if the name is not valid, or the store has the mode {@code lww}
+     */
+    AsyncStore<Document> documents(String name);
 
     /** Counts a call that the transport has refused because the node is overloaded. */
     void countShed();

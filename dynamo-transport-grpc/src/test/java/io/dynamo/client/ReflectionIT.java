@@ -36,7 +36,11 @@ class ReflectionIT {
             ManagedChannel channel = nodes.channel("a");
             try {
                 assertThat(services(channel))
-                        .contains("dynamo.v1.KeyValue", "dynamo.v1.Admin", "grpc.health.v1.Health");
+                        .contains(
+                                "dynamo.v1.KeyValue",
+                                "dynamo.v1.Documents",
+                                "dynamo.v1.Admin",
+                                "grpc.health.v1.Health");
                 ServiceDescriptor keyValue = describe(channel, "dynamo.v1.KeyValue");
                 String written = call(
                         channel,

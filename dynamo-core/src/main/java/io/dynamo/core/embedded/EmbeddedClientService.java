@@ -1,9 +1,11 @@
 package io.dynamo.core.embedded;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Health;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
@@ -33,6 +35,11 @@ final class EmbeddedClientService implements ClientService {
     @Override
     public ByteStore store(String name, StoreMode mode) {
         return node.serve(name, mode);
+    }
+
+    @Override
+    public AsyncStore<Document> documents(String name) {
+        return node.serveDocuments(name);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dynamo.core.embedded;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterView;
@@ -14,6 +15,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
+import io.dynamo.api.document.Document;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
@@ -84,6 +86,10 @@ public final class EmbeddedNode implements DynamoNode {
     ByteStore serve(String name, StoreMode mode) {
         Stores.checkName(name);
         return stores.serve(name, new NodeByteStore(core, name, mode, tokens));
+    }
+
+    AsyncStore<Document> serveDocuments(String name) {
+        return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens));
     }
 
     ClientService clientService() {

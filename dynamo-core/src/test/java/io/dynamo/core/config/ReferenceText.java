@@ -63,7 +63,7 @@ final class ReferenceText {
             List.of(
                     "transport.grpc.clients",
                     "true",
-                    "Whether the same port serves clients outside the cluster (dynamo.v1.KeyValue and Admin)."),
+                    "Whether the same port serves clients outside the cluster (dynamo.v1.KeyValue, Documents and Admin)."),
             List.of("transport.grpc.io-threads", "1", "Event loops for members, and as many for clients."),
             List.of("transport.grpc.queue-frames", "65536", "Maximum number of frames waiting for one peer."),
             List.of(

@@ -60,7 +60,7 @@ public final class ErrorMapper {
         }
     }
 
-    /** Returns the error for a read, or for any other request that changes nothing. */
+    /** Returns the error for a read, or for any other request whose client has no write id. */
     public static StatusRuntimeException ofRead(Throwable thrown) {
         Throwable cause = Failures.unwrap(thrown);
         return status(cause, failure(cause));

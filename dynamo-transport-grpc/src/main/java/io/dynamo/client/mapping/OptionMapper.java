@@ -83,8 +83,9 @@ public final class OptionMapper {
                 options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getProfile(), read.getTrace());
     }
 
-    public static Option[] options(WriteOptions write, Option.Id name) {
-        List<Option> options = new ArrayList<>();
+    /** Returns the options of a write, after others that the request has outside them. */
+    public static Option[] options(WriteOptions write, Option... others) {
+        List<Option> options = new ArrayList<>(List.of(others));
         if (write.hasW()) {
             options.add(Option.w(write.getW()));
         }
@@ -105,7 +106,7 @@ public final class OptionMapper {
             long at = write.getExpiresAtMillis();
             options.add(at == 0 ? Option.neverExpires() : Option.expiresAt(Instant.ofEpochMilli(at)));
         }
-        options.add(name);
+
         return common(
                 options,
                 write.hasTimeoutMillis() ? write.getTimeoutMillis() : null,

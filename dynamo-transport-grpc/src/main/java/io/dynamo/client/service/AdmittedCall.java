@@ -14,9 +14,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A unary gRPC call that passes the {@link Admission}. Thread: created in the call's context; then any. */
 abstract class AdmittedCall implements Admission.Call {
@@ -107,5 +109,14 @@ abstract class AdmittedCall implements Admission.Call {
                                     || failure != null && Failures.unwrap(failure) instanceof OverloadedException),
                             loop);
         });
+    }
+
+    /** Reports an exception of the work as a failed stage. */
+    static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 }

@@ -16,7 +16,6 @@ import io.dynamo.client.proto.KeysResponse;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.client.proto.PutRequest;
-import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
@@ -35,8 +34,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +52,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
-        read(request, ReadOptions.getDefaultInstance(), answer, call -> {
+        services.admit(request, 0, answer, call -> {
             services.node(request.getCluster()).store(request.getStore(), ApiMapper.mode(request.getMode()));
             return CompletableFuture.completedFuture(OpenResponse.getDefaultInstance());
         });
@@ -63,7 +60,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-        read(request, request.getOptions(), answer, call -> {
+        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
@@ -81,7 +78,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
-        read(request, request.getOptions(), answer, call -> {
+        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
@@ -99,7 +96,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
 
     @Override
     public void scan(ScanRequest request, StreamObserver<ScanResponse> answer) {
-        read(request, request.getOptions(), answer, call -> {
+        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
             List<Option> given = new ArrayList<>(List.of(OptionMapper.options(request.getOptions())));
@@ -164,32 +161,6 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
     }
 
-    private <A> void read(
-            MessageLite request,
-            ReadOptions options,
-            StreamObserver<A> answer,
-            Function<AdmittedCall, CompletionStage<A>> work) {
-        admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis()) {
-            @Override
-            CompletionStage<?> serve() {
-                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        answer.onNext(done);
-                        answer.onCompleted();
-                    } else {
-                        answer.onError(ErrorMapper.ofRead(failure));
-                    }
-                });
-            }
-
-            @Override
-            public void refuse() {
-                services.countShed();
-                answer.onError(ErrorMapper.notBegun());
-            }
-        });
-    }
-
     private void write(
             MessageLite request,
             WriteOptions options,
@@ -222,14 +193,6 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer.onError(ErrorMapper.notBegun(name));
             }
         });
-    }
-
-    private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> work) {
-        try {
-            return work.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private void answer(StreamObserver<WriteResponse> answer, Option.Id name, WriteResult result) {

@@ -1,20 +1,25 @@
 package io.dynamo.client.service;
 
+import com.google.protobuf.MessageLite;
 import io.dynamo.api.Health;
 import io.dynamo.api.WriteId;
+import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
 import io.dynamo.spi.ClientService;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin} of one node. */
+/** Provides the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin} of one node. */
 public final class RemoteServices {
 
     /** The names in the certificate of a caller that asks for a change of the cluster. Not set without TLS. */
@@ -51,7 +56,9 @@ public final class RemoteServices {
     /** Returns the services, to be added to a gRPC server. */
     public List<ServerServiceDefinition> services() {
         return List.of(
-                AdmittedCall.enabledFor(new KeyValueService(this, admission)), new AdminService(this).bindService());
+                AdmittedCall.enabledFor(new KeyValueService(this, admission)),
+                AdmittedCall.enabledFor(DocumentsService.of(this)),
+                new AdminService(this).bindService());
     }
 
     /** Starts serving clients. */
@@ -107,6 +114,33 @@ public final class RemoteServices {
         }
         throw new SecurityException("a certificate that names " + caller + " may not change the cluster: use that of a"
                 + " member, or add a name to transport.grpc.tls.admins on all nodes");
+    }
+
+    /** Serves a call that has no write id, when the admission gives it its turn. */
+    <A> void admit(
+            MessageLite request,
+            int timeoutMillis,
+            StreamObserver<A> answer,
+            Function<AdmittedCall, CompletionStage<A>> work) {
+        admission.offer(new AdmittedCall(admission, loop, request, timeoutMillis) {
+            @Override
+            CompletionStage<?> serve() {
+                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        answer.onNext(done);
+                        answer.onCompleted();
+                    } else {
+                        answer.onError(ErrorMapper.ofRead(failure));
+                    }
+                });
+            }
+
+            @Override
+            public void refuse() {
+                countShed();
+                answer.onError(ErrorMapper.notBegun());
+            }
+        });
     }
 
     Executor loop() {

@@ -1,5 +1,5 @@
 /**
- * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue} and {@code dynamo.v1.Admin}.
+ * Serves remote clients on a node: the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin}.
  *
  * <p>Thread: called on event loops; never blocks.
  */

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -24,10 +26,16 @@ final class Jackson {
 
     static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    /** Jackson writes 500 levels, and the deepest value must still fit below the longest path. */
+    private static final int READ_DEPTH_MAX = 400;
+
     private Jackson() {}
 
     static JsonMapper.Builder builder() {
-        return JsonMapper.builder()
+        StreamReadConstraints limits =
+                StreamReadConstraints.builder().maxNestingDepth(READ_DEPTH_MAX).build();
+        return JsonMapper.builder(
+                        JsonFactory.builder().streamReadConstraints(limits).build())
                 .addModule(new SimpleModule().addSerializer(Set.class, new SetWriter()))
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED, JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)

@@ -52,7 +52,7 @@ final class StoredForm {
     }
 
     /** A document may hold any text; what is no JSON is shown as a string. */
-    private static JsonNode parse(String text) {
+    static JsonNode parse(String text) {
         try {
             return Jackson.MAPPER.readValue(text, JsonNode.class);
         } catch (JacksonException e) {
