@@ -3,6 +3,9 @@ package io.dynamo.json;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import io.dynamo.api.document.Document;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -31,5 +34,16 @@ public final class AsyncRecords<R extends Record> {
     /** Deletes a record; see {@link Records#delete}. */
     public CompletionStage<Void> delete(String key, Option... options) {
         return store.delete(key, options).thenAccept(written -> {});
+    }
+
+    /** Reads the first records whose keys begin with a prefix; see {@link AsyncStore#scan}. */
+    public CompletionStage<List<Map.Entry<String, R>>> scan(String prefix, int limit, Option... options) {
+        return store.scan(prefix, limit, options)
+                .thenApply(page -> page.stream().map(mapper::read).toList());
+    }
+
+    /** Reads many records; see {@link Records#getAll}. */
+    public CompletionStage<Map<String, R>> getAll(Collection<String> keys, Option... options) {
+        return store.getAll(keys, options).thenApply(mapper::read);
     }
 }

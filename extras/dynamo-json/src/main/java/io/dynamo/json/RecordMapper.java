@@ -1,8 +1,12 @@
 package io.dynamo.json;
 
+import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -37,6 +41,19 @@ final class RecordMapper<R extends Record> {
 
     Optional<R> read(String key, ReadResult<Document> result) {
         return result.value().map(document -> read(key, document));
+    }
+
+    Map.Entry<String, R> read(Entry<Document> entry) {
+        return Map.entry(entry.key(), read(entry.key(), entry.read()).orElseThrow());
+    }
+
+    Map<String, R> read(BulkReadResult<Document> result) {
+        if (!result.failures().isEmpty()) {
+            throw result.failures().values().iterator().next();
+        }
+        Map<String, R> found = new LinkedHashMap<>();
+        result.reads().forEach((key, each) -> read(key, each).ifPresent(record -> found.put(key, record)));
+        return found;
     }
 
     /** Returns the function for {@link Store#update}. */

@@ -1,12 +1,16 @@
 package io.dynamo.json;
 
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Stores plain Java records, and merges concurrent updates field by field (Dynamo §4.4). See docs/modelling.md.
@@ -77,6 +81,25 @@ public final class Records<R extends Record> {
     /** Deletes a record. A concurrent update keeps the whole record. */
     public void delete(String key, Option... options) {
         store.delete(key, options);
+    }
+
+    /**
+     * Reads the records whose keys begin with a prefix; see {@link Store#scan}. They are sorted if it begins with a group.
+     *
+     * @return keys and records, read lazily
+     */
+    public Stream<Map.Entry<String, R>> scan(String prefix, Option... options) {
+        return store.scan(prefix, options).map(mapper::read);
+    }
+
+    /**
+     * Reads many records at once; see {@link Store#getAll}.
+     *
+     * @return the records that exist, in the order in which their keys were given
+     * @throws DynamoException the first failure, if a key cannot be read; a partial result never looks complete
+     */
+    public Map<String, R> getAll(Collection<String> keys, Option... options) {
+        return mapper.read(store.getAll(keys, options));
     }
 
     /** {@return the same records with operations that do not block} */

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dynamo.api.DynamoException;
@@ -155,6 +156,14 @@ class CutTest {
         cluster.await(likes.add("k", 10, Option.retryOf(failure.writeId().orElseThrow())), LIMIT);
 
         assertThat(cluster.await(likes.get("k", Option.r(3)), LIMIT)).isEqualTo(11);
+    }
+
+    @Test
+    void getAll_withoutAQuorum_fails_ratherThanLookEmpty() {
+        start(p -> p.named("ann"));
+
+        assertThatThrownBy(() -> cluster.await(records("a", Player.NEW).getAll(List.of("k")), Duration.ofMinutes(1)))
+                .isInstanceOf(DynamoException.class);
     }
 
     @Test

@@ -115,6 +115,25 @@ class RecordsIT {
                 .withMessageContaining("lww");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void scanAndGetAll_returnTheRecordsThatExist_inOrder(String kind) {
+        Records<Player> players = Records.open(dynamo(kind), "many-" + kind, Player.NEW);
+        List.of("{a}2", "{b}1", "{a}1").forEach(key -> players.update(key, p -> p.named(key)));
+        Map.Entry<String, Player> first = Map.entry("{a}1", Player.NEW.named("{a}1"));
+        Map.Entry<String, Player> second = Map.entry("{a}2", Player.NEW.named("{a}2"));
+        List<String> keys = List.of("{a}2", "missing", "{a}1");
+
+        assertThat(players.scan("{a}")).containsExactly(first, second);
+        assertThat(players.async()
+                        .scan("{a}", 5, Option.after("{a}1"))
+                        .toCompletableFuture()
+                        .join())
+                .containsExactly(second);
+        assertThat(players.getAll(keys)).containsExactly(second, first);
+        assertThat(players.async().getAll(keys).toCompletableFuture().join()).containsExactly(second, first);
+    }
+
     @Test
     void likes_twoThousandThroughThreeNodesAndTwoClients_areTwoThousand() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(10);

@@ -3,12 +3,15 @@ package io.dynamo.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the snippets of README.md and docs/guide.md as a reader would, beside the files that the pages show. */
+/** Runs the snippets of the README, the guide and "Modelling data" as a reader would, beside the files that they show. */
 class ReadmeTest {
 
     @TempDir
@@ -17,14 +20,37 @@ class ReadmeTest {
     @Test
     void readmeAndGuide_everySnippet_compilesAndRuns() throws Exception {
         String readme = document("README.md") + document("docs/guide.md");
-        Snippets runner = new Snippets(directory, readme);
+        Snippets runner = new Snippets(directory, readme + document("docs/modelling.md"));
         Map<String, String> snippets = Snippets.of(readme);
 
-        assertThat(snippets).containsOnlyKeys("first", "embed", "scan", "bulk", "cluster", "events");
+        assertThat(snippets).containsOnlyKeys("first", "embed", "bulk", "cluster", "events");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);
         }
+    }
+
+    @Test
+    void modelling_itsSnippets_areOneShortProgram_thatPrintsWhatItsCommentsSay() throws Exception {
+        String page = document("docs/modelling.md");
+        String game = String.join("\n\n", Snippets.of(page).values());
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = System.out;
+
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            new Snippets(directory, page).run("Modelling", game + "\nGame.main(new String[0]);");
+        } finally {
+            System.setOut(out);
+        }
+
+        assertThat(game.lines().count()).isLessThan(100);
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .isNotEmpty()
+                .containsExactlyElementsOf(game.lines()
+                        .filter(line -> line.contains("println"))
+                        .map(line -> line.substring(line.indexOf("// ") + 3))
+                        .toList());
     }
 
     @Test
