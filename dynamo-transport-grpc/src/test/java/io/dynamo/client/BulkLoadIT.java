@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With default settings, {@code putAll} stores everything, however much it is given. */
+/** With default limits of requests, {@code putAll} stores everything that the nodes have room for. */
 @Tag("nightly")
 class BulkLoadIT {
 
     @ParameterizedTest
     @CsvSource({"true, 200000, 100", "false, 200000, 100", "true, 200, 500000", "false, 200, 500000"})
     void putAll_ofManyOrLargeEntries_storesAll(boolean isClient, int count, int bytes) {
-        try (Clusters nodes = Clusters.open(3);
+        try (Clusters nodes = Clusters.open(3, "storage.memory.max-bytes", "128MiB");
                 DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
             Store<byte[]> store = (isClient ? client : nodes.cluster().node("a"))
                     .store("loaded", Codec.bytes(), Reconciler.siblings());
