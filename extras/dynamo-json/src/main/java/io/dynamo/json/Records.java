@@ -66,7 +66,7 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Changes a record, and stores the difference. A missing key is created, also if the function changes nothing.
+     * Changes a record, and stores the difference. A missing key is created, even if the function changes nothing.
      * Expiry and {@link Option#retryOf} work as in {@link Store#update}.
      *
      * @param change may run more than once. It gets a copy of its own, whose collections it may change in place
