@@ -33,6 +33,9 @@ public interface ClientService {
      */
     AsyncStore<Document> documents(String name);
 
+    /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
+    StoreMode mode(String store);
+
     /** Counts a call that the transport has refused because the node is overloaded. */
     void countShed();
 

@@ -50,6 +50,11 @@ public final class PluginConfig {
         this.chosenBy = chosenBy;
     }
 
+    /** {@return the names of all settings that are given, without the prefix} For names that the user chooses. */
+    public List<String> keys() {
+        return List.copyOf(settings.keySet());
+    }
+
     /**
      * Reads a text.
      *

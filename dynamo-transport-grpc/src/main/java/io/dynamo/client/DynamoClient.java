@@ -64,6 +64,8 @@ public final class DynamoClient implements Dynamo {
      * @throws io.dynamo.api.UnavailableException if no seed answers
      * @throws IllegalStateException if the seed does not belong to the cluster {@code client.cluster}, or a certificate
      *     cannot be read
+     * @throws SecurityException if the certificate has no rights. So does any later call that it does not allow; such a
+     *     call is not applied
      */
     public static DynamoClient connect(DynamoConfig config) {
         Objects.requireNonNull(config, "config");

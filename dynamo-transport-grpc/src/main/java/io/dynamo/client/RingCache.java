@@ -76,6 +76,9 @@ final class RingCache {
                     settleClock();
                     return;
                 } catch (StatusRuntimeException e) {
+                    if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+                        throw new SecurityException(e.getStatus().getDescription(), e);
+                    }
                     isSlow |= e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
                     tries.add(new ReplicaAnswer(
                             seed.host() + ":" + seed.port(),

@@ -43,6 +43,11 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
+    public StoreMode mode(String store) {
+        return core.stores().of(store).mode();
+    }
+
+    @Override
     public void countShed() {
         core.limit().countShed();
     }

@@ -86,18 +86,19 @@ final class ReferenceText {
                     "",
                     "Certificates that sign those of the peers, and revocation lists, PEM."),
             List.of(
-                    "transport.grpc.tls.admins",
-                    "",
-                    "Names in certificates of clients that may change the members, and N, R and W; separated by"
-                            + " commas. Members always may."),
-            List.of(
                     "transport.grpc.tls.reload",
                     "1m",
                     "Interval at which the files are read and open connections are checked again."),
             List.of(
                     "transport.grpc.tls.max-age",
                     "30m",
-                    "Age at which a connection is replaced, to use renewed certificates."));
+                    "Age at which a connection is replaced, to use renewed certificates."),
+            List.of(
+                    "transport.grpc.access.NAME.read",
+                    "",
+                    "Stores that the client with this name in its certificate may read; \"*\" for all. Once any right is set, all others are denied. Needs TLS."),
+            List.of("transport.grpc.access.NAME.write", "", "Stores that it may write and define."),
+            List.of("transport.grpc.access.NAME.admin", "false", "Whether it may change the members, and N, R and W."));
 
     private ReferenceText() {}
 

@@ -116,7 +116,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
         try {
-            ClientService node = request.getPlan() ? services.node() : services.nodeToChange();
+            ClientService node = services.node();
             ClusterChange change = MembershipMapper.change(request);
             var result =
                     request.getPlan() ? node.admin().plan(change) : node.admin().change(change);

@@ -6,10 +6,8 @@ import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
 import io.dynamo.spi.ClientService;
-import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -22,16 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Provides the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin} of one node. */
 public final class RemoteServices {
 
-    /** The names in the certificate of a caller that asks for a change of the cluster. Not set without TLS. */
-    public static final Context.Key<List<String>> CALLER = Context.key("names in the caller's certificate");
-
     /** Refusals that leave together cost less. */
     private static final long REFUSAL_INTERVAL_MILLIS = 20;
 
     /** Waiting calls may fill this part of the heap. */
     private static final int HEAP_PARTS = 16;
 
-    private final List<String> admins;
     private final Executor loop;
     private final Admission admission;
     private volatile @Nullable ClientService service;
@@ -39,17 +33,16 @@ public final class RemoteServices {
     /**
      * Creates the services. They refuse every call until {@link #open}.
      *
-     * @param admins with TLS, the names in certificates that may change the cluster, besides those of its members
      * @param loop the event loops that read the clients' calls
      * @param setPaused stops or resumes new calls on the connection from an address; must not block
      */
-    public RemoteServices(List<String> admins, ScheduledExecutorService loop, BiConsumer<Object, Boolean> setPaused) {
+    public RemoteServices(ScheduledExecutorService loop, BiConsumer<Object, Boolean> setPaused) {
         Executor later = task -> {
             var unused = loop.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         };
         this.admission = new Admission(
                 System::nanoTime, later, Runtime.getRuntime().maxMemory() / HEAP_PARTS, new Floods(setPaused));
-        this.admins = admins;
+
         this.loop = loop;
     }
 
@@ -91,29 +84,17 @@ public final class RemoteServices {
         return open;
     }
 
-    ClientService node() {
+    /**
+     * Returns the node.
+     *
+     * @throws IllegalStateException if it is not open yet
+     */
+    public ClientService node() {
         ClientService open = service;
         if (open == null) {
             throw new IllegalStateException("the node is not open yet: retry later, or ask another node");
         }
         return open;
-    }
-
-    /**
-     * Returns the node for a change of the cluster.
-     *
-     * @throws SecurityException if the caller's certificate does not allow it
-     */
-    ClientService nodeToChange() {
-        ClientService open = node();
-        List<String> caller = CALLER.get();
-        if (caller == null
-                || !Collections.disjoint(caller, admins)
-                || open.admin().members().members().stream().anyMatch(member -> caller.contains(member.id()))) {
-            return open;
-        }
-        throw new SecurityException("a certificate that names " + caller + " may not change the cluster: use that of a"
-                + " member, or add a name to transport.grpc.tls.admins on all nodes");
     }
 
     /** Serves a call that has no write id, when the admission gives it its turn. */

@@ -9,6 +9,7 @@ import io.dynamo.spi.TransportProvider.Identity;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -90,7 +92,7 @@ final class GrpcEndpoint {
         credentials = new Credentials(settings.tls(), log, callers);
         frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
         loops = new EventLoops(identity.node(), settings.ioThreads(), credentials::watch);
-        clients = new RemoteServices(settings.tls().admins(), loops.clients(), loops.callLimits()::setPaused);
+        clients = new RemoteServices(loops.clients(), loops.callLimits()::setPaused);
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
         seedNames = new SeedNames(slow, InetAddress::getAllByName);
@@ -185,23 +187,27 @@ final class GrpcEndpoint {
     }
 
     private Server server() {
+        AccessControl access = new AccessControl(settings.rights(), clients::node);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(settings.bind(), settings.port()), credentials.server())
                 .directExecutor()
-                .addService(ServerServiceDefinition.builder(frameStreamService.service())
-                        .addMethod(frameStreamService.frames(), frames)
-                        .build())
-                .addService(
-                        MalformedRequests.refusedBy(health.getHealthService().bindService()))
-                .addService(MalformedRequests.refusedBy(
-                        ProtoReflectionServiceV1.newInstance().bindService()))
+                .addTransportFilter(access)
+                .addService(ServerInterceptors.intercept(
+                        ServerServiceDefinition.builder(frameStreamService.service())
+                                .addMethod(frameStreamService.frames(), frames)
+                                .build(),
+                        access))
                 // No decompression, so that a small message cannot expand into a huge one.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false));
+        List<ServerServiceDefinition> services = new ArrayList<>(List.of(
+                health.getHealthService().bindService(),
+                ProtoReflectionServiceV1.newInstance().bindService()));
         if (settings.clients()) {
             updateHealth();
-            clients.services()
-                    .forEach(service -> builder.addService(MalformedRequests.refusedBy(CallerNames.passedTo(service))));
+            services.addAll(clients.services());
         }
+        services.forEach(service ->
+                builder.addService(MalformedRequests.refusedBy(ServerInterceptors.intercept(service, access))));
         return harden(loops.carry(builder)).build();
     }
 

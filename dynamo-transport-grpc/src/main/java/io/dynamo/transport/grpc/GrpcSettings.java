@@ -4,8 +4,6 @@ import io.dynamo.spi.PluginConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The settings under {@code transport.grpc}.
@@ -36,7 +34,8 @@ record GrpcSettings(
         Duration connectTimeout,
         Duration reconnectMin,
         Duration reconnectMax,
-        Tls tls) {
+        Tls tls,
+        Rights rights) {
 
     /** A frame is one array. */
     private static final int QUEUE_BYTES_LIMIT = 1 << 30;
@@ -53,11 +52,10 @@ record GrpcSettings(
      * @param cert the file with this node's certificate chain, PEM
      * @param key the file with its private key, PEM, PKCS #8
      * @param trust the file with the certificates that sign those of peers, and their revocation lists, PEM
-     * @param admins names in certificates of clients that may change the cluster
      * @param reload the interval at which the files are read again
      * @param maxAge the age at which a connection is replaced, so that it uses the current certificates
      */
-    record Tls(String cert, String key, String trust, List<String> admins, Duration reload, Duration maxAge) {
+    record Tls(String cert, String key, String trust, Duration reload, Duration maxAge) {
         boolean enabled() {
             return !cert.isEmpty() && !key.isEmpty() && !trust.isEmpty();
         }
@@ -72,7 +70,8 @@ record GrpcSettings(
                             + " transport.grpc.bind = " + host);
         }
         String bind = config.text("bind", host);
-        Tls tls = readTls(config);
+        Rights rights = Rights.read(config);
+        Tls tls = readTls(config, rights);
         boolean isRiskAccepted = config.flag("insecure", false);
         refuseIfExposed(config, bind, isRiskAccepted || tls.enabled());
         return new GrpcSettings(
@@ -88,7 +87,8 @@ record GrpcSettings(
                 config.duration("connect-timeout", Duration.ofSeconds(2)),
                 config.duration("reconnect-min", RECONNECT_MIN),
                 reconnectMax(config),
-                tls);
+                tls,
+                rights);
     }
 
     /** Refuses an address that other machines can reach, unless connections are encrypted or the risk is accepted. */
@@ -132,15 +132,17 @@ record GrpcSettings(
         return keepalive;
     }
 
-    private static Tls readTls(PluginConfig config) {
+    private static Tls readTls(PluginConfig config, Rights rights) {
         Tls tls = new Tls(
                 config.text("tls.cert", ""),
                 config.text("tls.key", ""),
                 config.text("tls.trust", ""),
-                names(config.text("tls.admins", "")),
                 config.duration("tls.reload", Duration.ofMinutes(1)),
                 config.duration("tls.max-age", Duration.ofMinutes(30)));
-        boolean none = tls.cert.isEmpty() && tls.key.isEmpty() && tls.trust.isEmpty() && tls.admins.isEmpty();
+        boolean none = tls.cert.isEmpty()
+                && tls.key.isEmpty()
+                && tls.trust.isEmpty()
+                && rights.granted().isEmpty();
         if (!none) {
             refuseIfEmpty(config, "tls.cert", tls.cert);
             refuseIfEmpty(config, "tls.key", tls.key);
@@ -149,16 +151,11 @@ record GrpcSettings(
         return tls;
     }
 
-    private static List<String> names(String separatedByCommas) {
-        return Stream.of(separatedByCommas.split(",", -1))
-                .map(String::trim)
-                .filter(name -> !name.isEmpty())
-                .toList();
-    }
-
     private static void refuseIfEmpty(PluginConfig config, String key, String value) {
         if (value.isEmpty()) {
-            config.refuse(key, "a PEM file; tls.cert, tls.key and tls.trust are set together or not at all");
+            config.refuse(
+                    key,
+                    "a PEM file; tls.cert, tls.key and tls.trust are set together or not at all, and access needs them");
         }
     }
 }

@@ -2,7 +2,9 @@ package io.dynamo.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.Empty;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -14,22 +16,34 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
+import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that with TLS a client needs a certificate too, which need not contain a node id. */
+/** Tests that with TLS a client needs a certificate too, and has the rights of its name. */
 @Tag("deep")
 class ClientTlsIT {
 
     private static Certificates node;
     private static Certificates shop;
     private static Certificates operator;
+    private static Certificates stranger;
 
     @TempDir
     static Path folder;
@@ -39,6 +53,7 @@ class ClientTlsIT {
         node = Certificates.make(folder, "node", "a");
         shop = Certificates.make(folder, "shop", "shop-client");
         operator = Certificates.make(folder, "operator", "operator-3");
+        stranger = Certificates.make(folder, "stranger", "stranger");
     }
 
     private static DynamoConfig client(int port, Certificates own, Path trust) {
@@ -90,38 +105,91 @@ class ClientTlsIT {
     }
 
     @Test
-    void change_needsAMemberOrAllowedCertificate() throws Exception {
-        Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
+    void rights_ofEachCertificate_holdForDynamoClients() throws Exception {
+        Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator, stranger);
         int port = FreePorts.inARow(1);
-        StoreQuorum quorum = new StoreQuorum("s", 2, 1, 2);
-        try (DynamoNode open =
-                DynamoNode.open(node(port, node, trust).with("transport.grpc.tls.admins", "somebody, operator-3"))) {
-            long before = open.admin().members().number();
-            try (DynamoClient client = DynamoClient.connect(client(port, shop, trust))) {
-                assertThat(client.admin().plan(quorum).toCompletableFuture().join())
-                        .isNotNull();
-                assertThat(client.admin().change(quorum))
-                        .failsWithin(Duration.ofSeconds(20))
-                        .withThrowableOfType(ExecutionException.class)
-                        .withCauseInstanceOf(SecurityException.class)
-                        .withMessageContaining("shop-client")
-                        .withMessageContaining("transport.grpc.tls.admins");
-            }
-            assertThat(open.admin().members().number()).isEqualTo(before);
+        StoreQuorum quorum = new StoreQuorum("carts", 2, 1, 2);
+        DynamoConfig config = node(port, node, trust)
+                .with("transport.grpc.access.shop-client.read.0", "prices")
+                .with("transport.grpc.access.shop-client.write.0", "carts")
+                .with("transport.grpc.access.operator-3.read.0", "*")
+                .with("transport.grpc.access.operator-3.admin", "true");
+        try (DynamoNode open = DynamoNode.open(config);
+                DynamoClient asShop = DynamoClient.connect(client(port, shop, trust));
+                DynamoClient asOperator = DynamoClient.connect(client(port, operator, trust));
+                DynamoClient asMember = DynamoClient.connect(client(port, node, trust))) {
+            Store<String> prices = asShop.store("prices", Codec.utf8(), Reconciler.lastWriteWins());
+            assertThat(prices.get("tea").value()).isEmpty();
+            assertThat(open.admin().stores()).as("a reader defines no store").isEmpty();
+            asMember.store("prices", Codec.utf8(), Reconciler.lastWriteWins()).put("tea", "3", Context.none());
+            assertThatThrownBy(() -> prices.put("tea", "0", Context.none()))
+                    .isInstanceOf(SecurityException.class)
+                    .hasMessageStartingWith("the certificate of shop-client lacks the right to write store prices");
+            assertThatThrownBy(() -> prices.update("tea", old -> Optional.of("0")))
+                    .isInstanceOf(SecurityException.class);
+            assertThat(prices.get("tea").value()).contains("3");
+            assertThat(asShop.health().serving()).isTrue();
+            assertThatThrownBy(() -> asOperator.store("prices", Codec.utf8(), Reconciler.siblings()))
+                    .hasMessageContaining("mode = lww");
 
-            try (DynamoClient client = DynamoClient.connect(client(port, operator, trust))) {
-                assertThat(client.admin()
-                                .change(quorum)
-                                .toCompletableFuture()
-                                .join()
-                                .quorum("s"))
-                        .isEqualTo(quorum);
-            }
-            try (DynamoClient client = DynamoClient.connect(client(port, node, trust))) {
-                assertThat(client.admin().change(quorum))
-                        .succeedsWithin(Duration.ofSeconds(20))
-                        .isEqualTo(open.admin().members());
-            }
+            texts(asShop, "carts").put("alice", "tea", Context.none());
+            assertThatThrownBy(() -> texts(asShop, "carts").get("alice")).hasMessageContaining("to read store carts");
+            assertThatThrownBy(() -> texts(asShop, "wages")).hasMessageContaining("to read or write store wages");
+            assertThat(texts(asOperator, "carts").scan("")).hasSize(1);
+
+            assertThat(asShop.admin().change(quorum))
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(SecurityException.class);
+            assertThat(asOperator.admin().change(quorum)).succeedsWithin(Duration.ofSeconds(20));
+            assertThatThrownBy(() -> DynamoClient.connect(client(port, stranger, trust)))
+                    .isInstanceOf(SecurityException.class)
+                    .hasMessageContaining("stranger lacks all rights");
         }
+    }
+
+    private static Store<String> texts(DynamoClient client, String name) {
+        return client.store(name, Codec.utf8(), Reconciler.siblings());
+    }
+
+    @Test
+    void everyRpc_ofACertificateWithoutRights_isDenied() throws Exception {
+        Path trust = Certificates.trust(folder.resolve("trust"), node, stranger);
+        int port = FreePorts.inARow(1);
+        ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
+                .keyManager(stranger.cert().toFile(), stranger.key().toFile())
+                .trustManager(trust.toFile())
+                .build();
+        try (DynamoNode open =
+                DynamoNode.open(node(port, node, trust).with("transport.grpc.access.ops.admin", "true"))) {
+            ManagedChannel channel =
+                    Grpc.newChannelBuilder("127.0.0.1:" + port, credentials).build();
+            try {
+                AccessControl.RULES.forEach((method, rule) -> {
+                    // The members' stream takes no caller that does not introduce itself as the node of its
+                    // certificate.
+                    Status.Code expected = rule == AccessControl.Rule.NODE
+                            ? Status.Code.FAILED_PRECONDITION
+                            : Status.Code.PERMISSION_DENIED;
+                    Throwable refusal = catchThrowable(() -> callWithoutFields(channel, method));
+                    assertThat(Status.fromThrowable(refusal).getCode())
+                            .as(method)
+                            .isIn(expected, Status.Code.UNIMPLEMENTED);
+                });
+            } finally {
+                channel.shutdownNow();
+            }
+            assertThat(open.admin().stores()).isEmpty();
+        }
+    }
+
+    private static void callWithoutFields(ManagedChannel channel, String method) {
+        MethodDescriptor.Marshaller<Empty> empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
+        MethodDescriptor<Empty, Empty> call = MethodDescriptor.newBuilder(empty, empty)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(method)
+                .build();
+        ClientCalls.blockingUnaryCall(
+                channel, call, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), Empty.getDefaultInstance());
     }
 }

@@ -87,14 +87,15 @@ class ServeIT {
         Path trust = Certificates.trust(directory.resolve("trust"), own, shop, operator);
         List<String> settings = new ArrayList<>(onPort);
         settings.addAll(tls("transport.grpc", own, trust));
-        settings.add("transport.grpc.tls.admins=operator-3");
+        settings.add("transport.grpc.access.operator-3.admin=true");
+        settings.add("transport.grpc.access.shop-client.write=carts");
         String[] change = {"--connect", address, "quorum", "2", "1", "2"};
 
         try (ChildProcess node = DynamoJar.start(directory, settings, "serve")) {
             node.awaitOutput(DynamoJar.OPEN);
 
             assertThat(output(1, tls("client", shop, trust), change))
-                    .contains("a certificate that names [shop-client] may not change the cluster");
+                    .contains("the certificate of shop-client lacks the right admin");
             assertThat(output(0, tls("client", operator, trust), change)).contains("n = 2, r = 1, w = 2");
         }
     }

@@ -75,7 +75,7 @@ class MetadataTest {
     }
 
     private static Map<String, Object> property(Row row) {
-        boolean isList = row.name().matches(".*\\.(seeds|admins|allowed-classes)");
+        boolean isList = row.name().matches(".*\\.(seeds|allowed-classes)");
         String allowed = row.allowed().equals("checked by the plug-in") ? "" : " Allowed: " + row.allowed() + ".";
         boolean isLiteral = !row.defaultValue().matches("none|any|empty|required|.* .*");
         Map<String, Object> property = new TreeMap<>();

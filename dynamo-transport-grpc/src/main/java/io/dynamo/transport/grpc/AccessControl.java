@@ -1,0 +1,180 @@
+package io.dynamo.transport.grpc;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.dynamo.api.StoreMode;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.spi.ClientService;
+import io.dynamo.transport.grpc.Rights.Right;
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.StatusRuntimeException;
+import java.security.cert.CertificateParsingException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.naming.InvalidNameException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks each request of each service against the {@link Rights} of the caller's certificate (ADR 0053). Members may do
+ * everything, and so may all callers without TLS. Thread: event loops.
+ */
+final class AccessControl extends ServerTransportFilter implements ServerInterceptor {
+
+    /** What a method needs. The rights to read and write concern the field {@code store} of its request. */
+    enum Rule {
+        /** Any trusted certificate, as a node that joins is no member yet. The core ignores what others send. */
+        NODE,
+        /** A name that the settings know. */
+        CLIENT,
+        READ,
+        WRITE,
+        READ_OR_WRITE,
+        READ_AND_WRITE,
+        ADMIN
+    }
+
+    /** The rules by method. A method without one is for members only. */
+    static final Map<String, Rule> RULES = Map.ofEntries(
+            Map.entry("dynamo.internal.v1.Pipe/Frames", Rule.NODE),
+            Map.entry("grpc.health.v1.Health/Check", Rule.CLIENT),
+            Map.entry("grpc.health.v1.Health/Watch", Rule.CLIENT),
+            Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Health", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Ring", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Locate", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Members", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Status", Rule.CLIENT),
+            Map.entry("dynamo.v1.Admin/Change", Rule.ADMIN),
+            Map.entry("dynamo.v1.KeyValue/Open", Rule.READ_OR_WRITE),
+            Map.entry("dynamo.v1.KeyValue/Get", Rule.READ),
+            Map.entry("dynamo.v1.KeyValue/Keys", Rule.READ),
+            Map.entry("dynamo.v1.KeyValue/Scan", Rule.READ),
+            Map.entry("dynamo.v1.KeyValue/Put", Rule.WRITE),
+            Map.entry("dynamo.v1.KeyValue/Delete", Rule.WRITE),
+            Map.entry("dynamo.v1.Documents/Get", Rule.READ),
+            // Its response contains the whole document.
+            Map.entry("dynamo.v1.Documents/Patch", Rule.READ_AND_WRITE));
+
+    private static final Attributes.Key<List<String>> NAMES = Attributes.Key.create("names in the certificate");
+
+    private final Rights rights;
+    private final Supplier<ClientService> node;
+
+    /** {@code node} throws an {@link IllegalStateException} until the node is open. */
+    AccessControl(Rights rights, Supplier<ClientService> node) {
+        this.rights = rights;
+        this.node = node;
+    }
+
+    /** Reads the certificate once for each connection. */
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return session == null
+                ? connection
+                : connection.toBuilder().set(NAMES, names(session)).build();
+    }
+
+    private static List<String> names(SSLSession session) {
+        try {
+            return PeerCertificate.names(session);
+        } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        List<String> names = call.getAttributes().get(NAMES);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (names == null || RULES.get(method) == Rule.NODE) {
+            return next.startCall(call, headers);
+        }
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private boolean isDenied;
+
+            @Override
+            @SuppressWarnings("unchecked") // the check returns a message of the same class
+            public void onMessage(Q request) {
+                if (isDenied) {
+                    return;
+                }
+                Q allowed;
+                try {
+                    allowed = (Q) check(names, method, (Message) request);
+                } catch (SecurityException | IllegalStateException e) {
+                    isDenied = true;
+                    StatusRuntimeException denial = ErrorMapper.ofRead(e);
+                    call.close(denial.getStatus(), Objects.requireNonNull(denial.getTrailers()));
+                    return;
+                }
+                super.onMessage(allowed);
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isDenied) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    /**
+     * Checks one request, whether it is a call of its own or a part of a stream.
+     *
+     * @return the request to serve
+     * @throws SecurityException if the caller lacks a right
+     */
+    Message check(List<String> names, String method, Message request) {
+        FieldDescriptor field = request.getDescriptorForType().findFieldByName("store");
+        String store = field == null ? Rights.ALL : (String) request.getField(field);
+        boolean mayWrite = rights.allow(names, Right.WRITE, store);
+        String missing = missing(names, RULES.get(method), store, mayWrite);
+        if (missing != null && !isMember(names)) {
+            throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
+                    + ": see transport.grpc.access on the nodes");
+        }
+        // A request with a mode defines a new store for good. That is left to those who may write it.
+        FieldDescriptor mode = request.getDescriptorForType().findFieldByName("mode");
+        return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
+                ? request
+                : request.toBuilder().clearField(mode).build();
+    }
+
+    private @Nullable String missing(List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {
+        if (rule == null) {
+            return "the rights of a member";
+        }
+        String read = rights.allow(names, Right.READ, store) ? null : "the right to read store " + store;
+        String write = mayWrite ? null : "the right to write store " + store;
+        return switch (rule) {
+            case NODE -> null;
+            case CLIENT -> rights.knows(names) ? null : "all rights";
+            case READ -> read;
+            case WRITE -> write;
+            case READ_OR_WRITE -> read == null || mayWrite ? null : "the right to read or write store " + store;
+            case READ_AND_WRITE -> write == null ? read : write;
+            case ADMIN -> rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the right admin";
+        };
+    }
+
+    /** A node that is only expected does not count: an admin could otherwise add its own name, and read all stores. */
+    private boolean isMember(List<String> names) {
+        return node.get().admin().members().members().stream()
+                .anyMatch(member ->
+                        names.contains(member.id()) && !member.address().isEmpty());
+    }
+}

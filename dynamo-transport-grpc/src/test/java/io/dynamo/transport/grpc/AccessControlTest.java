@@ -1,0 +1,155 @@
+package io.dynamo.transport.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterAdmin.Member;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.StoreMode;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.spi.ClientService;
+import io.dynamo.spi.PluginConfig;
+import io.dynamo.testkit.FreePorts;
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ClientCalls;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the rules without certificates; {@link ClientTlsIT} tests them with real ones. */
+class AccessControlTest {
+
+    private static final String[] ACCESS = {
+        "access.reader.read.0", "carts",
+        "access.writer.write", "prices, carts",
+        "access.\"shop.example.com\".read.0", "*",
+        "access.\"shop.example.com\".write.0", "carts",
+        "access.ops.admin", "true",
+        "access.retired.admin", "false"
+    };
+
+    @Test
+    void everyRpc_ofARunningServer_hasARule() throws Exception {
+        int port = FreePorts.inARow(1);
+        ManagedChannel channel = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
+                .build();
+        List<String> methods = new ArrayList<>();
+        try (DynamoNode node =
+                DynamoNode.open(DynamoConfig.of(Map.of("transport.type", "grpc", "transport.grpc.port", "" + port)))) {
+            assertThat(node.health().live()).isTrue();
+            for (ServiceResponse service : ask(
+                            channel, ServerReflectionRequest.newBuilder().setListServices(""))
+                    .getListServicesResponse()
+                    .getServiceList()) {
+                methods.addAll(methods(channel, service.getName()));
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+        assertThat(methods).contains("dynamo.v1.KeyValue/Get", "dynamo.internal.v1.Pipe/Frames");
+        assertThat(AccessControl.RULES.keySet()).as("AccessControl.RULES").containsAll(methods);
+    }
+
+    private static List<String> methods(ManagedChannel channel, String service) throws InvalidProtocolBufferException {
+        FileDescriptorProto file = FileDescriptorProto.parseFrom(
+                ask(channel, ServerReflectionRequest.newBuilder().setFileContainingSymbol(service))
+                        .getFileDescriptorResponse()
+                        .getFileDescriptorProto(0));
+        return file.getServiceList().stream()
+                .flatMap(one -> one.getMethodList().stream()
+                        .map(method -> file.getPackage() + "." + one.getName() + "/" + method.getName()))
+                .toList();
+    }
+
+    private static ServerReflectionResponse ask(ManagedChannel channel, ServerReflectionRequest.Builder request) {
+        return ClientCalls.blockingUnaryCall(
+                channel, ServerReflectionGrpc.getServerReflectionInfoMethod(), CallOptions.DEFAULT, request.build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "KeyValue/Get,    carts, a reader shop.example.com",
+        "KeyValue/Get,    wages, a shop.example.com",
+        "KeyValue/Keys,   carts, a reader shop.example.com",
+        "KeyValue/Scan,   carts, a reader shop.example.com",
+        "KeyValue/Put,    carts, a writer shop.example.com",
+        "KeyValue/Put,    *,     a",
+        "KeyValue/Delete, carts, a writer shop.example.com",
+        "KeyValue/Open,   carts, a reader writer shop.example.com",
+        "Documents/Get,   carts, a reader shop.example.com",
+        "Documents/Patch, carts, a shop.example.com",
+        "Admin/Ring,      '',    a reader writer shop.example.com ops retired",
+        "Admin/Status,    '',    a reader writer shop.example.com ops retired",
+        "Admin/Change,    '',    a ops",
+        "Admin/Forgotten, '',    a"
+    })
+    void request_isAllowed_toMembersAndTheClientsWithItsRights(String method, String store, String allowed) {
+        Stream<String> callers =
+                Stream.of("a", "expected", "reader", "writer", "shop.example.com", "ops", "retired", "stranger");
+
+        assertThat(callers.filter(name -> isAllowed(control(ACCESS), name, method, store)))
+                .containsExactly(allowed.split(" "));
+    }
+
+    @Test
+    void client_withoutSettings_mayDoAllButChangeTheCluster() {
+        assertThat(isAllowed(control(), "stranger", "Documents/Patch", "carts")).isTrue();
+        assertThat(isAllowed(control(), "stranger", "Admin/Ring", "")).isTrue();
+        assertThat(isAllowed(control(), "stranger", "Admin/Change", "")).isFalse();
+    }
+
+    @Test
+    void settings_wrongOrWithoutTls_areRefused() {
+        PluginConfig config = GrpcTransports.config("access.shop.read.0", "cart*", "access.shop.wirte.0", "carts");
+
+        GrpcSettings.read(config);
+
+        assertThat(String.join("\n", config.problems()))
+                .contains("access.shop.read.0 = cart* (test); allowed: whole names of stores")
+                .contains("access.shop.wirte.0 = carts (test): unknown key")
+                .contains("access needs them");
+    }
+
+    private static boolean isAllowed(AccessControl control, String name, String method, String store) {
+        GetRequest request = GetRequest.newBuilder().setStore(store).build();
+        Throwable denial = catchThrowable(() -> control.check(List.of(name), "dynamo.v1." + method, request));
+        if (denial != null) {
+            assertThat(denial).isInstanceOf(SecurityException.class).hasMessageContaining(name);
+        }
+        return denial == null;
+    }
+
+    /** Returns the control of a cluster with the member "a", which waits for the first start of "expected". */
+    private static AccessControl control(String... settings) {
+        List<Member> members =
+                List.of(new Member("a", "a:1", "", true, false, 0), new Member("expected", "", "", false, false, 0));
+        Membership membership = new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of());
+        Object node = Proxy.newProxyInstance(
+                ClientService.class.getClassLoader(),
+                new Class<?>[] {ClientService.class, ClusterAdmin.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "admin" -> proxy;
+                    case "members" -> membership;
+                    default -> StoreMode.SIBLINGS;
+                });
+        return new AccessControl(Rights.read(GrpcTransports.config(settings)), () -> (ClientService) node);
+    }
+}
