@@ -32,6 +32,15 @@ public interface ClusterAdmin {
     List<StoreView> stores();
 
     /**
+     * Asks every member for its state. Waits 3 s at most, and not at all for a member without a link.
+     *
+     * @return the answers, each made after this call began. A member that is down does not make it fail. Completed
+     *     exceptionally with an {@link UnavailableException} if the node is closed, or a remote client reaches no node;
+     *     or with an {@link OverloadedException} if the node is collecting 64 reports already
+     */
+    CompletionStage<ClusterStatus> status();
+
+    /**
      * Returns the data that a change would move, and its consequences, without making the change. Asks an owner of each
      * moving partition for its size, for about 10 s at most.
      *

@@ -2,14 +2,17 @@ package io.dynamo.client;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
+import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.MembershipMapper;
+import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembersRequest;
 import io.dynamo.client.proto.RingRequest;
+import io.dynamo.client.proto.StatusRequest;
+import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.internal.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +32,9 @@ final class RemoteAdmin implements ClusterAdmin {
     /** The node asks the owners of all partitions that would move. */
     private static final Duration PLAN_LIMIT = Duration.ofSeconds(30);
 
+    /** The node waits 3 s for the members. Another node is asked after a quarter of this time. */
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(16);
+
     private final Connection connection;
 
     RemoteAdmin(Connection connection) {
@@ -47,8 +53,22 @@ final class RemoteAdmin implements ClusterAdmin {
                 .setKnownDigest(connection.ring().digest())
                 .build();
         return connection.call("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
-                .map(store -> new StoreView(store.getName(), ApiMapper.mode(store.getMode()), store.getN()))
+                .map(StatusMapper::store)
                 .toList();
+    }
+
+    @Override
+    public CompletionStage<ClusterStatus> status() {
+        FailoverCall.Operation<StatusRequest, StatusResponse> operation = new FailoverCall.Operation<>(
+                "status",
+                AdminGrpc.getStatusMethod(),
+                again -> StatusRequest.getDefaultInstance(),
+                null,
+                STATUS_LIMIT,
+                true);
+        return connection
+                .askAny(operation, response -> response.getMembership().getRing())
+                .thenApplyAsync(StatusMapper::status, connection.runtime().callbacks());
     }
 
     @Override

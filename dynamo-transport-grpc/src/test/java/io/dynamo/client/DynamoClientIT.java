@@ -4,17 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
+import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.testkit.contract.NullArguments;
@@ -91,6 +96,19 @@ class DynamoClientIT {
         assertThat(NullArguments.notRefused(DynamoClient.class, client, samples))
                 .isEmpty();
         assertThat(NullArguments.notRefused(DynamoClient.class, null, samples)).isEmpty();
+    }
+
+    @Test
+    void status_reportsEveryMember() {
+        ClusterStatus remote = client.admin().status().toCompletableFuture().join();
+
+        assertThat(remote.nodes()).extracting(NodeStatus::id).containsExactly("a", "b", "c", "d", "e");
+        assertThat(remote.nodes()).allSatisfy(node -> {
+            assertThat(node.usage().heapBytesMax())
+                    .isEqualTo(Runtime.getRuntime().maxMemory());
+            assertThat(node.stores()).contains(new StoreView("last", StoreMode.LWW, 3));
+        });
+        assertThat(StatusMapper.status(StatusMapper.message(remote, 0))).isEqualTo(remote);
     }
 
     @Test

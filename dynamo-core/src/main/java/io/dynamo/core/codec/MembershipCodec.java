@@ -35,7 +35,7 @@ final class MembershipCodec {
     private static final int JOIN_BYTES_MAX = 256 << 10;
 
     // The index is the number on the wire.
-    private static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
+    static final List<StoreMode> MODES = List.of(StoreMode.UNDECIDED, StoreMode.LWW, StoreMode.SIBLINGS);
 
     static final List<Row> ROWS = List.of(
             Row.of(

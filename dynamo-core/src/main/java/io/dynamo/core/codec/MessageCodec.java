@@ -18,7 +18,12 @@ import java.util.stream.Stream;
 final class MessageCodec {
 
     private static final List<Row> ROWS = Stream.of(
-                    MembershipCodec.ROWS, ReplicaCodec.ROWS, MerkleCodec.ROWS, TransferCodec.ROWS, PurgeCodec.ROWS)
+                    MembershipCodec.ROWS,
+                    ReplicaCodec.ROWS,
+                    MerkleCodec.ROWS,
+                    TransferCodec.ROWS,
+                    PurgeCodec.ROWS,
+                    StatusCodec.ROWS)
             .flatMap(List::stream)
             .toList();
     private static final Map<Class<?>, Row> BY_TYPE = index(Row::type);

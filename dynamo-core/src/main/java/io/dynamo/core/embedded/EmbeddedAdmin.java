@@ -2,6 +2,7 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
+import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.RecoveryProgress;
@@ -23,8 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +45,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
     private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
+    private final StatusCollector statuses;
     private final AtomicInteger plans = new AtomicInteger();
     // Fails when the node is closed: it would never learn that a change has ended.
     private final CompletableFuture<Membership> closed = new CompletableFuture<>();
@@ -54,6 +54,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     EmbeddedAdmin(NodeCore core) {
         this.core = core;
+        this.statuses = new StatusCollector(core, this::members);
     }
 
     @Override
@@ -75,16 +76,12 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     @Override
     public List<StoreView> stores() {
-        SortedSet<String> names = new TreeSet<>(core.stores().all().keySet());
-        names.addAll(settings().stores().keySet());
-        names.addAll(core.membership().state().latest().replicas().keySet());
-        names.remove("");
-        return names.stream()
-                .map(name -> new StoreView(
-                        name,
-                        core.stores().of(name).mode(),
-                        core.routing().quorum(name).n()))
-                .toList();
+        return core.storeViews();
+    }
+
+    @Override
+    public CompletionStage<ClusterStatus> status() {
+        return statuses.status();
     }
 
     @Override
@@ -307,6 +304,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     /** Stops waiting for changes. */
     void close() {
+        statuses.close();
         closed.completeExceptionally(unfinished("is closed"));
     }
 

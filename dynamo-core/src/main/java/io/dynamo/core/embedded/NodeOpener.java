@@ -237,7 +237,11 @@ final class NodeOpener {
         try {
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
             CompletableFuture<NodeCore> started = NodeCore.start(
-                    bound, runtime, engine, endpoint, new NodeCore.Host(lanes, false, defaultDurability));
+                    bound,
+                    runtime,
+                    engine,
+                    endpoint,
+                    new NodeCore.Host(lanes, false, defaultDurability, ThisJvm.describe()));
             NodeCore core = runtime.await(started, START_LIMIT.toNanos());
             runtime.onBroken(core::broken);
             EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));

@@ -93,6 +93,15 @@ final class HintCounters {
         return !recount.isDone() || count > 0;
     }
 
+    /** Returns whether all stored hints are counted. */
+    boolean isComplete() {
+        return recount.isDone();
+    }
+
+    void addTo(Map<String, HintQuota.Waiting> byTarget) {
+        targets.forEach((id, target) -> byTarget.merge(id, target.waiting, HintQuota.Waiting::and));
+    }
+
     Iterable<String> targets() {
         return targets.keySet();
     }
@@ -192,6 +201,8 @@ final class HintCounters {
     /** Starts a scan of all hints. */
     void roundBegins() {
         targets.values().forEach(target -> target.metMillis = 0);
+        // The scan may pass these before they are on disk.
+        staged.values().forEach(change -> met(change.after()));
     }
 
     /** Records the age of a hint that the scan has seen. */
@@ -209,7 +220,6 @@ final class HintCounters {
     void roundEnds() {
         for (Target target : targets.values()) {
             long waiting = target.waiting.count();
-            // A hint that is not yet on disk is seen by a later scan.
             long oldest = target.metMillis == 0 ? target.waiting.oldestMillis() : target.metMillis;
             target.waiting = new HintQuota.Waiting(waiting, waiting == 0 ? 0 : oldest);
         }

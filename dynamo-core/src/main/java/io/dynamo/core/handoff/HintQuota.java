@@ -95,7 +95,7 @@ public final class HintQuota {
         long count = 0;
         for (HintCounters lane : lanes) {
             count += lane.count();
-            lane.targets().forEach(target -> byTarget.merge(target, lane.waitingFor(target), Waiting::and));
+            lane.addTo(byTarget);
         }
         return new Figures(count, bytes.get(), refused.sum(), damaged.sum(), byTarget, missedWrites.missed());
     }

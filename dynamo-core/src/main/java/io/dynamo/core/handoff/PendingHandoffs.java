@@ -15,6 +15,7 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -137,6 +138,16 @@ public final class PendingHandoffs implements CommitParticipant {
     /** Returns the number of keys to deliver. Hints from before the start are missing until they are counted. */
     public long count() {
         return hints.counts().count() + missedWrites.count();
+    }
+
+    /**
+     * Adds the hints of this lane to those of other lanes.
+     *
+     * @return false if some are not counted yet
+     */
+    public boolean addHintsTo(Map<String, HintQuota.Waiting> byTarget) {
+        hints.counts().addTo(byTarget);
+        return hints.counts().isComplete();
     }
 
     /** Returns the number of keys to deliver to a node. */

@@ -1,5 +1,8 @@
 package io.dynamo.core.metrics;
 
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -30,6 +33,18 @@ public final class LatencyHistogram {
     private static long end(int bucket) {
         int doublings = bucket / BUCKETS;
         return doublings < BUCKET_BITS ? BUCKETS : (long) (BUCKETS + bucket % BUCKETS + 1) << doublings - BUCKET_BITS;
+    }
+
+    /** Returns the counts that are not 0, by the upper end of their bucket. */
+    public SortedMap<Duration, Long> buckets() {
+        SortedMap<Duration, Long> buckets = new TreeMap<>();
+        long[] all = counted();
+        for (int bucket = 0; bucket < all.length; bucket++) {
+            if (all[bucket] > 0) {
+                buckets.put(Duration.ofNanos(end(bucket)), all[bucket]);
+            }
+        }
+        return buckets;
     }
 
     public long[] counted() {

@@ -3,8 +3,10 @@ package io.dynamo.core.node;
 import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.ClusterView;
 import io.dynamo.api.Health;
+import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.config.NodeSettings;
@@ -54,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Connects the parts of a node, and dispatches client requests and frames of other nodes to the lanes. Never blocks.
@@ -72,6 +75,7 @@ public final class NodeCore {
     private final NodeLanes lanes;
     private final NodeHealth health;
     private final DamageRepair damage;
+    private final StatusReporter reporter;
     private final Membership membership;
     private final RequestFilter filter;
     private final StopReason problem;
@@ -84,7 +88,21 @@ public final class NodeCore {
      * @param isVirtual whether the node is simulated: one thread, and every run with a seed is the same
      * @param defaultDurability the durability of stores that do not configure one
      */
-    public record Host(int lanes, boolean isVirtual, Durability defaultDurability) {}
+    public record Host(int lanes, boolean isVirtual, Durability defaultDurability, Jvm jvm) {
+
+        /** Describes a host whose JVM must not show in the node's behaviour. */
+        public Host(int lanes, boolean isVirtual, Durability defaultDurability) {
+            this(lanes, isVirtual, defaultDurability, new Jvm("simulated", () -> 0, 0));
+        }
+    }
+
+    /**
+     * What a node reports about its process.
+     *
+     * @param version the version of this library
+     * @param heapBytes returns the used heap
+     */
+    public record Jvm(String version, LongSupplier heapBytes, long heapBytesMax) {}
 
     private NodeCore(NodeServices services, Transport transport, Host host) {
         this.services = services;
@@ -102,6 +120,8 @@ public final class NodeCore {
         this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
         this.damage = new DamageRepair(services, membership, lanes);
         this.health = new NodeHealth(services, membership, lanes, damage);
+        this.reporter = new StatusReporter(services, lanes, membership, this::health, damage, host.jvm());
+        reporter.register();
     }
 
     /**
@@ -358,6 +378,11 @@ public final class NodeCore {
         return lanes.rollCall();
     }
 
+    /** Asks all members, and returns the states of those that answer in time. */
+    public CompletableFuture<List<NodeStatus>> survey() {
+        return StatusSurvey.of(lanes.of(0).services(), reporter);
+    }
+
     /** Returns whether this node has data to repair, recover or hand off. */
     public boolean isCatchingUp() {
         return health.isCatchingUp();
@@ -454,6 +479,11 @@ public final class NodeCore {
 
     public StoreDefinitions stores() {
         return services.stores();
+    }
+
+    /** Returns the stores that were opened, written or configured, sorted by name. */
+    public List<StoreView> storeViews() {
+        return reporter.stores();
     }
 
     public StorageEngine engine() {

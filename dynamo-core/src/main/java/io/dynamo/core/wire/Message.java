@@ -36,7 +36,8 @@ public sealed interface Message {
                     MembershipProtocol.ProbeRequest,
                     MerkleProtocol.CompareTreesRequest,
                     MerkleProtocol.CompareOwnersRequest,
-                    TransferProtocol.SizeRequest {
+                    TransferProtocol.SizeRequest,
+                    StatusProtocol.StatusRequest {
         int partition();
     }
 
@@ -65,5 +66,6 @@ public sealed interface Message {
                     MerkleProtocol.CompareOwnersResponse,
                     TransferProtocol.RangeResponse,
                     TransferProtocol.SizeResponse,
+                    StatusProtocol.StatusResponse,
                     PurgeProtocol.PurgeResponse {}
 }

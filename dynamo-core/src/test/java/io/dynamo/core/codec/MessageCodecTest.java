@@ -176,6 +176,7 @@ class MessageCodecTest {
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
         samples.addAll(ofMoves());
+        samples.addAll(StatusSamples.all());
         return samples;
     }
 

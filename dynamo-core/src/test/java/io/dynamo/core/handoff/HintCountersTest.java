@@ -93,6 +93,21 @@ class HintCountersTest {
     }
 
     @Test
+    void oldestHint_notYetOnDiskWhenAScanBegins_keepsItsAge() {
+        stage(
+                store,
+                StoredKey.of("s", new byte[] {1}, PARTITIONS),
+                StoredRecord.NONE,
+                record(100, "b"),
+                new CommitBatch());
+        store.counts().roundBegins();
+        change(StoredKey.of("s", new byte[] {2}, PARTITIONS), StoredRecord.NONE, record(5_000, "b"), false);
+        store.counts().roundEnds();
+
+        assertThat(all.figures().waitingFor("b")).isEqualTo(new HintQuota.Waiting(2, 100));
+    }
+
+    @Test
     void hintsChangedDuringTheRecount_areCountedOnce() {
         leaveByAnEarlierRun();
         int slices = 0;

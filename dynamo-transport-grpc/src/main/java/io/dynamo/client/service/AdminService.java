@@ -2,10 +2,9 @@ package io.dynamo.client.service;
 
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Health;
-import io.dynamo.api.StoreView;
-import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.MembershipMapper;
+import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.HealthRequest;
@@ -18,11 +17,14 @@ import io.dynamo.client.proto.Membership;
 import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.proto.StatusRequest;
+import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.client.proto.StoreSettings;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.ClientService.Location;
 import io.dynamo.spi.ClientService.RingView;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -63,7 +65,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
                     .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
-            node.admin().stores().forEach(store -> response.addStores(store(store)));
+            node.admin().stores().forEach(store -> response.addStores(StatusMapper.message(store)));
             if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
                 ring.members().forEach(member -> response.addMembers(member(member)));
                 ring.preferenceLists()
@@ -72,14 +74,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             }
             return response.build();
         });
-    }
-
-    private static StoreSettings store(StoreView store) {
-        return StoreSettings.newBuilder()
-                .setName(store.name())
-                .setN(store.n())
-                .setMode(ApiMapper.mode(store.mode()))
-                .build();
     }
 
     private static Member member(ClientService.Member member) {
@@ -114,20 +108,23 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+        try {
+            ClientService node = services.node();
+            answerLater(answer, node.admin().status(), status -> StatusMapper.message(status, node.ringDigest()));
+        } catch (RuntimeException e) {
+            answer.onError(ErrorMapper.ofRead(e));
+        }
+    }
+
+    @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
         try {
             ClientService node = services.node();
             ClusterChange change = MembershipMapper.change(request);
             var result =
                     request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
-            var unused = result.whenComplete((done, failure) -> {
-                if (failure == null) {
-                    answer.onNext(MembershipMapper.message(done, node.ringDigest()));
-                    answer.onCompleted();
-                } else {
-                    answer.onError(ErrorMapper.ofRead(failure));
-                }
-            });
+            answerLater(answer, result, done -> MembershipMapper.message(done, node.ringDigest()));
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofRead(e));
         }
@@ -143,5 +140,17 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
         answer.onNext(done);
         answer.onCompleted();
+    }
+
+    private static <T, A> void answerLater(
+            StreamObserver<A> answer, CompletionStage<T> result, Function<T, A> response) {
+        var unused = result.whenComplete((done, failure) -> {
+            if (failure == null) {
+                answer.onNext(response.apply(done));
+                answer.onCompleted();
+            } else {
+                answer.onError(ErrorMapper.ofRead(failure));
+            }
+        });
     }
 }
