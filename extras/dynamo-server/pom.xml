@@ -33,10 +33,8 @@
       <artifactId>dynamo-transport-grpc</artifactId>
     </dependency>
     <dependency>
-      <!-- For the gRPC service dynamo.v1.Documents. -->
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-json</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

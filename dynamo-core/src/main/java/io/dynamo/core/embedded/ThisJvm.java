@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /** Reads the version of this library, and the heap of the JVM. */
-final class ThisJvm {
+public final class ThisJvm {
 
     private ThisJvm() {}
 
@@ -16,8 +16,8 @@ final class ThisJvm {
         return new NodeCore.Jvm(version(), () -> jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory());
     }
 
-    /** A resource, as the manifest is lost in a fat jar and on the module path. */
-    private static String version() {
+    /** Returns the library's version. It is a resource, as the manifest is lost in a fat jar and on the module path. */
+    public static String version() {
         try (InputStream in = ThisJvm.class.getResourceAsStream("version.txt")) {
             return in == null ? "unknown" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException e) {

@@ -65,7 +65,7 @@ class AccessControlTest {
             channel.shutdownNow();
         }
         assertThat(methods).contains("dynamo.v1.KeyValue/Get", "dynamo.internal.v1.Pipe/Frames");
-        assertThat(AccessControl.RULES.keySet()).as("AccessControl.RULES").containsAll(methods);
+        assertThat(AccessControl.RULES.keySet()).as("AccessControl.RULES").containsExactlyInAnyOrderElementsOf(methods);
     }
 
     private static List<String> methods(ManagedChannel channel, String service) throws InvalidProtocolBufferException {

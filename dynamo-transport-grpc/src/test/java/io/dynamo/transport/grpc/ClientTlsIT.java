@@ -174,7 +174,7 @@ class ClientTlsIT {
                     Throwable refusal = catchThrowable(() -> callWithoutFields(channel, method));
                     assertThat(Status.fromThrowable(refusal).getCode())
                             .as(method)
-                            .isIn(expected, Status.Code.UNIMPLEMENTED);
+                            .isEqualTo(expected);
                 });
             } finally {
                 channel.shutdownNow();

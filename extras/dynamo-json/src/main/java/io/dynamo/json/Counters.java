@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
  * Stores one counter for each key. Each acknowledged add counts exactly once, however many are concurrent.
  *
  * <p>It is a store of {@link Records} with the one field {@code @Sum long count}, and has their limits and errors.
+ * Reading or adding to a key that holds another record throws {@link IllegalStateException}.
  */
 public final class Counters {
     record Counter(@Sum long count) {}

@@ -6,6 +6,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,11 @@ final class RecordMapper<R extends Record> {
 
     /** Returns a new record, which shares nothing with others. */
     R read(String key, Document document) {
+        // Other classes skip the fields that they lack. A counter among records is a mistake in the name of its store.
+        if (type == Counters.Counter.class && !List.of("count").containsAll(document.children(""))) {
+            throw new IllegalStateException(store + "/" + key + " is a record with the fields " + document.children("")
+                    + ", not a counter: give the counters a store of their own");
+        }
         try {
             return Jackson.MAPPER.readValue(Jackson.text(shape.read(document, "", initial)), type);
         } catch (JacksonException | IllegalArgumentException e) {

@@ -2,6 +2,7 @@ package io.dynamo.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
@@ -153,5 +154,15 @@ class RecordsIT {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void counter_onTheKeyOfARecord_isRefused() {
+        record Note(String text) {}
+        Records.open(client, "notes-not-counters", new Note("")).update("k", note -> new Note("tea"));
+        Counters mistaken = Counters.open(client, "notes-not-counters");
+
+        assertThatThrownBy(() -> mistaken.add("k", 1)).hasMessageContaining("[text], not a counter");
+        assertThatThrownBy(() -> mistaken.get("k")).hasMessageContaining("[text], not a counter");
     }
 }

@@ -15,7 +15,9 @@ abstract class ChangeCommands {
 
     abstract void run(ClusterChange change) throws ExecutionException, InterruptedException;
 
-    @Command(description = "Lets a new node join. Start it meanwhile, with the settings that this prints.")
+    @Command(
+            description = "Lets a new node join. Start it meanwhile, with the settings that this prints.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} d --zone west"})
     void add(
             @Parameters(paramLabel = "NEW", description = "The id of the new node.") String id,
             @Option(names = "--weight", paramLabel = "WEIGHT", defaultValue = "1", description = "Its node.weight.")
@@ -26,7 +28,9 @@ abstract class ChangeCommands {
         run(MemberChange.join(id, weight, zone));
     }
 
-    @Command(description = "Lets a member hand its partitions over. Stop it afterwards.")
+    @Command(
+            description = "Lets a member hand its partitions over. Stop it afterwards.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} d"})
     void leave(
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
             @Option(names = "--force", description = FORCE) boolean isForced)
@@ -35,7 +39,9 @@ abstract class ChangeCommands {
         run(isForced ? leave.forced() : leave);
     }
 
-    @Command(description = "Gives the partitions of a member to a new node. Start that node meanwhile.")
+    @Command(
+            description = "Gives the partitions of a member to a new node. Start that node meanwhile.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} c d"})
     void replace(
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id,
             @Parameters(paramLabel = "NEW", description = "The id of the new node.") String successor)
@@ -43,7 +49,9 @@ abstract class ChangeCommands {
         run(MemberChange.replace(id, successor));
     }
 
-    @Command(description = "Removes dead members. Stop their processes first.")
+    @Command(
+            description = "Removes dead members. Stop their processes first.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} c"})
     void remove(
             @Parameters(
                             paramLabel = "ID",
@@ -56,12 +64,16 @@ abstract class ChangeCommands {
         run(isForced ? remove.forced() : remove);
     }
 
-    @Command(description = "Takes the current change back.")
+    @Command(
+            description = "Takes the current change back.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME}"})
     void abort() throws ExecutionException, InterruptedException {
         run(MemberChange.abort());
     }
 
-    @Command(description = "Changes N, R and W of a store.")
+    @Command(
+            description = "Changes N, R and W of a store.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} --store carts 5 3 3"})
     void quorum(
             @Option(
                             names = "--store",

@@ -5,49 +5,71 @@ import io.dynamo.api.ClusterAdmin.Member;
 import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.ClusterChange;
-import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.MemberChange;
-import io.dynamo.api.Reconciler;
-import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.internal.Stores;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
+import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** Shows and changes a cluster through one of its members. Results go to standard output, progress to standard error. */
 @Command(
         name = "dynamo",
-        description = "Runs a node, or shows and changes a cluster. A change returns when it has ended.",
-        footer = "%nWith TLS, set dynamo.client.tls.cert, .key and .trust to the names of your files.",
-        subcommands = {ServeCommand.class, PlanCommand.class})
+        description = "Runs a node, reads and writes keys, and shows and changes a cluster.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:done",
+            "1:failed",
+            "2:wrong command line",
+            "3:key or store not found",
+            "4:not applied: unreachable, denied or refused",
+            "5:outcome unknown: the write may have been applied"
+        },
+        footer = {
+            "%nWith TLS, set -Ddynamo.client.tls.cert=FILE, .key and .trust.",
+            "%nExamples:",
+            "  dynamo serve",
+            "  dynamo put notes todo 'buy tea'",
+            "  dynamo --connect db1:7101 get notes todo"
+        },
+        subcommands = {
+            ServeCommand.class,
+            PutCommand.class,
+            GetCommand.class,
+            DeleteCommand.class,
+            ScanCommand.class,
+            PlanCommand.class
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DynamoCommand extends ChangeCommands {
+
+    final InputStream input;
+
+    /** Standard output, for bytes. {@link #out} writes text to it. */
+    final OutputStream output;
 
     @Spec
     private CommandSpec spec;
 
     @Option(
             names = "--connect",
+            scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:7101",
             description = "The address of any member. Default: ${DEFAULT-VALUE}.")
@@ -59,6 +81,14 @@ final class DynamoCommand extends ChangeCommands {
             scope = ScopeType.INHERIT,
             description = "Shows this help.")
     boolean isHelpWanted;
+
+    @Option(names = "--version", versionHelp = true, description = "Shows the version.")
+    boolean isVersionWanted;
+
+    DynamoCommand(InputStream input, OutputStream output) {
+        this.input = input;
+        this.output = output;
+    }
 
     @Option(
             names = "-D",
@@ -74,48 +104,29 @@ final class DynamoCommand extends ChangeCommands {
         });
     }
 
-    @Command(description = "Shows the members, which of them are down, and what moves now.")
+    @Command(
+            description = "Shows the members, which of them are down, and what moves now.",
+            footer = {"%nExamples:", "  dynamo --connect db1:7101 members"})
     void members() {
         try (DynamoClient client = connect()) {
             MembershipText.print(client.admin().members(), out());
         }
     }
 
-    @Command(description = "Shows all stores, with their N, R, W and mode.")
+    @Command(
+            description = "Shows all stores, with their N, R, W and mode.",
+            footer = {"%nExamples:", "  dynamo stores"})
     void stores() {
         try (DynamoClient client = connect()) {
             printStores(client, client.admin().members());
         }
     }
 
-    @Command(description = "Lists the keys of a store.")
-    void keys(
-            @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
-            @Parameters(paramLabel = "PREFIX", defaultValue = "", description = "Only keys that begin with it.")
-                    String prefix) {
-        try (DynamoClient client = connect();
-                Stream<String> keys = store(client, store).map(Store::keys).orElseGet(Stream::empty)) {
-            // Ends early if the output goes to a program that wants no more.
-            keys.filter(key -> key.startsWith(prefix))
-                    .takeWhile(key -> !System.out.checkError())
-                    .forEach(out()::println);
-        }
-    }
-
-    @Command(description = "Shows the value of a key; siblings each on a line.")
-    int get(
-            @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
-            @Parameters(paramLabel = "KEY", description = "The key.") String key) {
-        try (DynamoClient client = connect()) {
-            List<String> values =
-                    store(client, store).map(found -> found.get(key).siblings()).orElse(List.of());
-            if (values.isEmpty()) {
-                err().println("not found");
-                return ExitCode.SOFTWARE;
-            }
-            values.forEach(out()::println);
-            return ExitCode.OK;
-        }
+    @Command(
+            description = "Prints a script that completes commands and options in bash and zsh.",
+            footer = {"%nExamples:", "  source <(dynamo completion)"})
+    void completion() {
+        out().println(AutoComplete.bash("dynamo", spec.commandLine()));
     }
 
     @Override
@@ -176,18 +187,6 @@ final class DynamoCommand extends ChangeCommands {
         out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + decided);
     }
 
-    /** Opens a store only if it has a mode, as opening would give it one. Without a mode it has no keys. */
-    private static Optional<Store<String>> store(DynamoClient client, String name) {
-        Stores.checkName(name);
-        return client.admin().stores().stream()
-                .filter(store -> store.name().equals(name) && store.mode() != StoreMode.UNDECIDED)
-                .findFirst()
-                .map(store -> client.store(
-                        name,
-                        Codec.utf8(),
-                        store.mode() == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
-    }
-
     /** Takes only the client's settings: those of a node may be set too, for every JVM of a container. */
     DynamoClient connect() {
         Map<String, String> settings = new LinkedHashMap<>();
@@ -203,7 +202,7 @@ final class DynamoCommand extends ChangeCommands {
         return spec.commandLine().getOut();
     }
 
-    private PrintWriter err() {
+    PrintWriter err() {
         return spec.commandLine().getErr();
     }
 }

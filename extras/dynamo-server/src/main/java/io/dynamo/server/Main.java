@@ -1,40 +1,104 @@
 package io.dynamo.server;
 
+import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.core.embedded.ThisJvm;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.NoSuchElementException;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Runs the command {@code dynamo}. It ends with 0, with 1 after a failure, or with 2 if the command line is wrong. */
+/** Runs the command {@code dynamo}, and turns its failures into messages and exit codes. */
 public final class Main {
+
+    private static final int NOT_FOUND = 3;
+    private static final int NOT_APPLIED = 4;
+    private static final int OUTCOME_UNKNOWN = 5;
 
     private Main() {}
 
     /** Runs one command; {@code --help} lists them. */
     public static void main(String[] args) {
-        System.exit(commandLine().execute(args));
+        // Not System.out, which would hide a full disk.
+        CommandLine dynamo = commandLine(System.in, new FileOutputStream(FileDescriptor.out));
+        try {
+            System.exit(dynamo.execute(decoded(args)));
+        } catch (IOException e) {
+            dynamo.getErr()
+                    .println(
+                            "an argument is no text in this locale: use UTF-8, or - to read a value from standard input");
+            System.exit(ExitCode.USAGE);
+        }
     }
 
-    static CommandLine commandLine() {
-        return new CommandLine(new DynamoCommand())
+    /** With {@code LANG=C} the JVM replaces all characters beyond ASCII. Linux still has their bytes. */
+    private static String[] decoded(String[] args) throws IOException {
+        if (Stream.of(args).noneMatch(argument -> argument.contains("\uFFFD"))) {
+            return args;
+        }
+        String[] all = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
+        return Arrays.copyOfRange(all, all.length - 1 - args.length, all.length - 1);
+    }
+
+    /** Text is written as UTF-8 in every locale, as keys and records are. */
+    static CommandLine commandLine(InputStream input, OutputStream output) {
+        CommandLine dynamo = new CommandLine(new DynamoCommand(input, output))
+                .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 // A key may begin with @.
                 .setExpandAtFiles(false)
                 .setExecutionExceptionHandler(Main::report);
+        dynamo.getCommandSpec().version("dynamo " + ThisJvm.version());
+        dynamo.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        help -> help.commandList(new TreeMap<>(help.subcommands())));
+        return dynamo;
     }
 
     /** Prints only the message of a failure that a user can mend. Any other is a defect, and keeps its stack trace. */
     private static int report(Exception thrown, CommandLine command, ParseResult parsed) throws Exception {
         Throwable failure = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
-        if (failure instanceof DynamoException
-                || failure instanceof IllegalArgumentException
+        int exitCode;
+        if (failure instanceof DynamoException known) {
+            boolean isOfARequest = !(known instanceof ConfigException || command.getCommand() instanceof ServeCommand);
+            exitCode = !isOfARequest
+                    ? ExitCode.SOFTWARE
+                    : known.outcome() == Outcome.UNKNOWN ? OUTCOME_UNKNOWN : NOT_APPLIED;
+        } else if (failure instanceof SecurityException) {
+            exitCode = NOT_APPLIED;
+        } else if (failure instanceof NoSuchElementException) {
+            exitCode = NOT_FOUND;
+        } else if (failure instanceof IllegalArgumentException
                 || failure instanceof IllegalStateException
-                || failure instanceof SecurityException
+                || failure instanceof IOException
                 || failure instanceof UncheckedIOException) {
-            command.getErr().println(failure.getMessage());
-            return ExitCode.SOFTWARE;
+            exitCode = ExitCode.SOFTWARE;
+        } else {
+            throw thrown;
         }
-        throw thrown;
+        // The reader of a pipe, such as head, has all it wants.
+        if (!"Broken pipe".equals(failure.getMessage())) {
+            // The message of a missing or forbidden file is only its name.
+            command.getErr().println(failure instanceof FileSystemException ? failure : failure.getMessage());
+        }
+        return exitCode;
     }
 }

@@ -7,7 +7,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** Shows the members and moves with which a change would begin. */
-@Command(name = "plan", description = "Shows what a change would move or lose, and changes nothing.")
+@Command(
+        name = "plan",
+        description = "Shows what a change would move or lose, and changes nothing.",
+        footer = {"%nExamples:", "  dynamo plan leave d"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PlanCommand extends ChangeCommands {
 

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs a node until Ctrl-C or SIGTERM stops it.",
             "By default it listens on 127.0.0.1:7101, and keeps its data in ./data."
-        })
+        },
+        footer = {"%nExamples:", "  dynamo serve", "  dynamo serve --config node.conf"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ServeCommand implements Callable<Integer> {
 

@@ -4,8 +4,11 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.testkit.FreePorts;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help;
 
@@ -32,23 +35,26 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
     }
 
     Run run(String line) {
-        return run(line, new StringWriter());
+        return run(line, new ByteArrayOutputStream());
     }
 
-    Run run(String line, StringWriter out) {
+    Run run(String line, ByteArrayOutputStream out) {
         return dynamo("--connect " + seed + " " + line, out);
     }
 
-    static Run dynamo(String line, StringWriter out) {
+    static Run dynamo(String line, ByteArrayOutputStream out) {
+        return dynamo(line, new byte[0], out);
+    }
+
+    static Run dynamo(String line, byte[] input, ByteArrayOutputStream out) {
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine()
+        int exitCode = Main.commandLine(new ByteArrayInputStream(input), out)
                 .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
-                .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(Stream.of(line.split(" "))
                         .filter(word -> !word.isEmpty())
                         .toArray(String[]::new));
-        return new Run(exitCode, out.toString(), err.toString());
+        return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 
     @Override

@@ -10,25 +10,35 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
 import io.dynamo.server.CommandLineCluster.Run;
 import io.dynamo.testkit.FreePorts;
-import java.io.StringWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs the commands that show and change a cluster, in this JVM. */
 @Timeout(120)
 class CommandLineIT {
 
     private static final int KEYS = 50;
+    private static final Pattern EXAMPLE = Pattern.compile("\\bdynamo ([^<>|)#&\\n]+)");
     private static final DynamoConfig DEFAULTS = DynamoConfig.empty();
 
     @ParameterizedTest
@@ -37,6 +47,7 @@ class CommandLineIT {
             value = {
                 "--help | --connect=HOST:PORT",
                 "--help | replace",
+                "--version | dynamo ",
                 "serve --help | --config=FILE",
                 "plan leave --help | Usage: dynamo plan leave",
             })
@@ -63,34 +74,39 @@ class CommandLineIT {
     }
 
     @Test
-    void command_withoutANode_namesTheAddress() {
-        String address = "127.0.0.1:" + FreePorts.inARow(1);
+    void everyCommand_hasExamples_thatParse() {
+        CommandLine dynamo = Main.commandLine(InputStream.nullInputStream(), OutputStream.nullOutputStream());
+        dynamo.getSubcommands().forEach((name, command) -> {
+            List<String> examples = EXAMPLE.matcher(String.join(
+                            "\n", command.getCommandSpec().usageMessage().footer()))
+                    .results()
+                    .map(example -> example.group(1).replaceAll("'[^']*'", "text"))
+                    .toList();
 
-        assertFailed(dynamo("--connect " + address + " members"), 1, address);
+            assertThat(examples).as("the examples of " + name).anyMatch(example -> example.contains(name));
+            examples.forEach(example -> dynamo.parseArgs(example.trim().split(" +")));
+        });
+        assertThat(succeeded(dynamo("completion"))).contains("complete -F", "--sibling");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_APPLIED, 4", "UNKNOWN, 5"})
+    void failedRequest_hasTheExitCodeOfItsOutcome(Outcome outcome, int exitCode) {
+        Runnable write = () -> {
+            throw new UnavailableException("no answer", outcome, new WriteId(1, 1), null);
+        };
+        CommandLine dynamo = Main.commandLine(InputStream.nullInputStream(), OutputStream.nullOutputStream())
+                .addSubcommand("write", CommandSpec.wrapWithoutInspection(write));
+
+        assertThat(dynamo.execute("write")).isEqualTo(exitCode);
     }
 
     @Test
-    void storesKeysAndValues_areShown() {
-        try (CommandLineCluster one = CommandLineCluster.open(1, DEFAULTS)) {
-            DynamoNode a = one.nodes().node("a");
-            for (String key : List.of("todo/1", "todo/2", "done/1")) {
-                notes(a).put(key, "about " + key, Context.none());
-            }
-            a.store("latest", Codec.utf8(), Reconciler.lastWriteWins()).put("@home", "yes", Context.none());
+    void command_withoutANode_namesTheAddress() {
+        String address = "127.0.0.1:" + FreePorts.inARow(1);
 
-            assertThat(succeeded(one.run("keys notes")).lines())
-                    .containsExactlyInAnyOrder("todo/1", "todo/2", "done/1");
-            assertThat(succeeded(one.run("keys notes done")).lines()).containsExactly("done/1");
-            assertThat(succeeded(one.run("get notes todo/1")).lines()).containsExactly("about todo/1");
-            assertThat(succeeded(one.run("get latest @home")).lines()).containsExactly("yes");
-            assertFailed(one.run("get notes x"), 1, "not found");
-            assertFailed(one.run("get mistyped x"), 1, "not found");
-            assertThat(succeeded(one.run("stores")).lines())
-                    .containsExactly(
-                            "(any other name)  n = 3, r = 2, w = 2",
-                            "latest  n = 3, r = 2, w = 2, mode = lww",
-                            "notes  n = 3, r = 2, w = 2, mode = siblings");
-        }
+        assertFailed(dynamo("--connect " + address + " members"), 4, address);
+        assertFailed(dynamo("put notes k v --connect " + address), 4, address);
     }
 
     @Test
@@ -140,10 +156,10 @@ class CommandLineIT {
     @Tag("deep")
     void add_printsTheSettings_andEndsWhenTheNewNodeHasItsData() {
         try (CommandLineCluster three = CommandLineCluster.open(3, DEFAULTS)) {
-            StringWriter out = new StringWriter();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
             CompletableFuture<Run> added = meanwhile(() -> three.run("add d --weight 2 --zone west", out));
             patiently("the settings")
-                    .untilAsserted(() -> assertThat(out.toString())
+                    .untilAsserted(() -> assertThat(out.toString(StandardCharsets.UTF_8))
                             .contains("node.id = d", "node.weight = 2", "node.zone = \"west\"", three.seed()));
             assertThat(added).isNotDone();
 
@@ -210,7 +226,7 @@ class CommandLineIT {
     }
 
     private static Run dynamo(String line) {
-        return CommandLineCluster.dynamo(line, new StringWriter());
+        return CommandLineCluster.dynamo(line, new ByteArrayOutputStream());
     }
 
     private static String succeeded(Run run) {

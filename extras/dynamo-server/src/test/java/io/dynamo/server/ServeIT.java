@@ -8,6 +8,7 @@ import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,24 @@ class ServeIT {
             node.stop();
             assertThat(node.output().lines()).last().isEqualTo("Node a has stopped");
         }
+    }
+
+    @Test
+    @Tag("deep")
+    void putAndGet_inTheLocaleC_keepEveryByte_andLogNothing() {
+        String dynamo = "LC_ALL=C " + String.join(" ", DynamoJar.command(List.of(), "--connect", address));
+        try (ChildProcess node = DynamoJar.start(directory, onPort, "serve")) {
+            node.awaitOutput(DynamoJar.OPEN);
+
+            new Shell(directory).run("""
+                city=$(printf 'K\\303\\266ln')
+                printf '\\000\\377\\n' | DYNAMO put photos "$city" -
+                DYNAMO get photos "$city" > value 2>&1
+                DYNAMO scan --keys photos > keys 2>&1
+                """.replace("DYNAMO", dynamo));
+        }
+        assertThat(directory.resolve("value")).hasBinaryContent(new byte[] {0, -1, '\n'});
+        assertThat(directory.resolve("keys")).content(StandardCharsets.UTF_8).isEqualTo("Köln\n");
     }
 
     @Test
@@ -94,7 +113,7 @@ class ServeIT {
         try (ChildProcess node = DynamoJar.start(directory, settings, "serve")) {
             node.awaitOutput(DynamoJar.OPEN);
 
-            assertThat(output(1, tls("client", shop, trust), change))
+            assertThat(output(4, tls("client", shop, trust), change))
                     .contains("the certificate of shop-client lacks the right admin");
             assertThat(output(0, tls("client", operator, trust), change)).contains("n = 2, r = 1, w = 2");
         }

@@ -1,0 +1,102 @@
+package io.dynamo.server;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.document.Document;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.Stores;
+import io.dynamo.json.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Opens a store as bytes, for the commands that read and write its keys. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+abstract class DataCommand implements Callable<Integer> {
+
+    @ParentCommand
+    DynamoCommand dynamo;
+
+    @Parameters(index = "0", paramLabel = "STORE", description = "The name of the store.")
+    String name;
+
+    abstract void run(Store<byte[]> store) throws IOException;
+
+    /** Is called before a store is opened that does not exist, as opening creates it. */
+    void beforeCreating(List<String> others) {
+        throw new NoSuchElementException("store " + name + " does not exist; the cluster has "
+                + (others.isEmpty() ? "none" : String.join(", ", others)));
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        Stores.checkName(name);
+        try (DynamoClient client = dynamo.connect()) {
+            Map<String, StoreMode> modes = new TreeMap<>();
+            client.admin().stores().forEach(store -> modes.put(store.name(), store.mode()));
+            modes.values().removeIf(StoreMode.UNDECIDED::equals);
+            if (!modes.containsKey(name)) {
+                beforeCreating(List.copyOf(modes.keySet()));
+            }
+            run(client.store(
+                    name,
+                    Codec.bytes(),
+                    modes.get(name) == StoreMode.LWW ? Reconciler.lastWriteWins() : Reconciler.siblings()));
+        }
+        return ExitCode.OK;
+    }
+
+    /** Reads a key that must have a value. */
+    final ReadResult<byte[]> find(Store<byte[]> store, String key) {
+        ReadResult<byte[]> read = store.get(key);
+        if (read.siblings().isEmpty()) {
+            throw new NoSuchElementException(name + "/" + key + " not found");
+        }
+        return read;
+    }
+
+    /** Returns the merged siblings as JSON; empty unless all of them are records. */
+    static Optional<String> asRecord(ReadResult<byte[]> read) {
+        try {
+            return read.siblings().stream()
+                    .map(Document.CODEC::decode)
+                    .reduce(Document.RECONCILER::merge)
+                    .map(Json::of);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns bytes as one line of text, with the escapes that {@code printf %b} undoes. */
+    static String escaped(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        boolean isText = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
+        StringBuilder line = new StringBuilder();
+        (isText ? text : new String(bytes, StandardCharsets.ISO_8859_1))
+                .chars()
+                .forEach(c -> line.append(
+                        switch (c) {
+                            case '\\' -> "\\\\";
+                            case '\n' -> "\\n";
+                            case '\t' -> "\\t";
+                            default ->
+                                c < ' ' || c == 0x7f || c > 0x7f && !isText
+                                        ? "\\x" + HexFormat.of().toHexDigits((byte) c)
+                                        : String.valueOf((char) c);
+                        }));
+        return line.toString();
+    }
+}

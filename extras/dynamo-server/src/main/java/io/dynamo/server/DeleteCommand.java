@@ -1,0 +1,22 @@
+package io.dynamo.server;
+
+import io.dynamo.api.Store;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Deletes one key. */
+@Command(
+        name = "delete",
+        description = "Deletes a value and its siblings.",
+        footer = {"%nExamples:", "  dynamo delete notes todo"})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class DeleteCommand extends DataCommand {
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Override
+    void run(Store<byte[]> store) {
+        store.delete(key, find(store, key).context());
+    }
+}

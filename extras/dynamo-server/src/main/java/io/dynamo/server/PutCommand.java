@@ -1,0 +1,62 @@
+package io.dynamo.server;
+
+import io.dynamo.api.Entry;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Store;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Replaces one value, unless that would put plain bytes among records. */
+@Command(
+        name = "put",
+        description = "Replaces a value and its siblings. Creates a store that is missing.",
+        footer = {"%nExamples:", "  dynamo put notes todo 'buy tea'", "  dynamo put photos alice - < alice.jpg"})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class PutCommand extends DataCommand {
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Parameters(index = "2", paramLabel = "VALUE", description = "A text, or - for the bytes of standard input.")
+    private String value;
+
+    @Option(names = "--raw", description = "Writes without checking whether the store holds records.")
+    private boolean isRaw;
+
+    @Override
+    void beforeCreating(List<String> others) {
+        dynamo.err().println("creating store " + name + ", with mode = siblings");
+    }
+
+    @Override
+    void run(Store<byte[]> store) throws IOException {
+        byte[] bytes = value.equals("-") ? dynamo.input.readAllBytes() : value.getBytes(StandardCharsets.UTF_8);
+        ReadResult<byte[]> read = store.get(key);
+        if (!isRaw && holdsRecords(store, read)) {
+            throw new IllegalArgumentException(
+                    "store " + name + " holds records, and their readers would fail on this value:"
+                            + " change them through Records, or the gRPC call Documents.Patch. --raw writes it anyway");
+        }
+        store.put(key, bytes, read.context());
+    }
+
+    /** A store has no type, so a new key is judged by the first entry. */
+    private boolean holdsRecords(Store<byte[]> store, ReadResult<byte[]> read) {
+        if (!read.siblings().isEmpty()) {
+            return asRecord(read).isPresent();
+        }
+        try (Stream<Entry<byte[]>> entries = store.scan("")) {
+            return entries.findFirst().flatMap(first -> asRecord(first.read())).isPresent();
+        } catch (QuorumException e) {
+            dynamo.err()
+                    .println("cannot check whether store " + name + " holds records; --raw writes without the check");
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.dynamo.server;
+
+import io.dynamo.api.Entry;
+import io.dynamo.api.Store;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists the entries of a store, one line for each value. */
+@Command(
+        name = "scan",
+        description = {
+            "Lists keys and values, with a tab between them.",
+            "A record is JSON. Each sibling has a line. Other bytes than text show as \\xNN."
+        },
+        footer = {"%nExamples:", "  dynamo scan orders '{alice}'", "  dynamo scan --keys players | wc -l"})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class ScanCommand extends DataCommand {
+
+    @Parameters(index = "1", paramLabel = "PREFIX", defaultValue = "", description = "Only keys that begin with it.")
+    private String prefix;
+
+    @Option(names = "--keys", description = "Lists only the keys.")
+    private boolean isKeysOnly;
+
+    @Override
+    void run(Store<byte[]> store) throws IOException {
+        try (Stream<String> lines = isKeysOnly
+                ? keys(store).map(ScanCommand::escapedKey)
+                : store.scan(prefix).flatMap(ScanCommand::lines)) {
+            for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
+                dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    private Stream<String> keys(Store<byte[]> store) {
+        return prefix.isEmpty() ? store.keys() : store.scan(prefix).map(Entry::key);
+    }
+
+    private static Stream<String> lines(Entry<byte[]> entry) {
+        return asRecord(entry.read())
+                .map(Stream::of)
+                .orElseGet(() -> entry.read().siblings().stream().map(DataCommand::escaped))
+                .map(value -> escapedKey(entry.key()) + "\t" + value);
+    }
+
+    private static String escapedKey(String key) {
+        return escaped(key.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,125 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreView;
+import io.dynamo.json.Counters;
+import io.dynamo.server.CommandLineCluster.Run;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs put, get, delete and scan in this JVM. Each test has stores of its own. */
+@Timeout(120)
+class DataCommandsIT {
+
+    private static CommandLineCluster cluster;
+    private static DynamoNode node;
+
+    @BeforeAll
+    static void open() {
+        cluster = CommandLineCluster.open(1, DynamoConfig.empty());
+        node = cluster.nodes().node("a");
+    }
+
+    @AfterAll
+    static void close() {
+        cluster.close();
+    }
+
+    @Test
+    void key_isWrittenReplacedListedAndDeleted() {
+        assertThat(cluster.run("put notes todo/1 tea"))
+                .satisfies(first -> assertThat(first.err()).startsWith("creating store notes"));
+        assertThat(cluster.run("put notes todo/1 Köln")).isEqualTo(done(""));
+        assertThat(cluster.run("put notes done/1 milk")).isEqualTo(done(""));
+
+        assertThat(cluster.run("get notes todo/1")).isEqualTo(done("Köln"));
+        assertThat(cluster.run("scan notes todo")).isEqualTo(done("todo/1\tKöln\n"));
+        assertThat(cluster.run("scan --keys notes done")).isEqualTo(done("done/1\n"));
+        assertThat(cluster.run("stores").out().lines())
+                .contains("(any other name)  n = 3, r = 2, w = 2", "notes  n = 3, r = 2, w = 2, mode = siblings");
+
+        assertThat(cluster.run("delete notes todo/1")).isEqualTo(done(""));
+        assertThat(cluster.run("scan --keys notes")).isEqualTo(done("done/1\n"));
+        assertFailed("get notes todo/1", 3, "notes/todo/1 not found");
+        assertFailed("delete notes todo/1", 3, "notes/todo/1 not found");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get mistyped k", "delete mistyped k", "scan mistyped"})
+    void store_thatDoesNotExist_isNotFound_andNotCreated(String line) {
+        assertFailed(line, 3, "store mistyped does not exist");
+        assertThat(node.admin().stores()).extracting(StoreView::name).doesNotContain("mistyped");
+    }
+
+    @Test
+    void bytes_passUnharmed_andAreEscapedInAList() {
+        node.store("photos", Codec.bytes(), Reconciler.lastWriteWins());
+        byte[] bytes = {0, 'a', '\n', '\\', '\t', (byte) 0xff};
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        assertThat(CommandLineCluster.dynamo("put photos @home - --connect " + cluster.seed(), bytes, out))
+                .isEqualTo(done(""));
+        cluster.run("get photos @home", out);
+
+        assertThat(out.toByteArray()).isEqualTo(bytes);
+        assertThat(cluster.run("scan photos")).isEqualTo(done("@home\t\\x00a\\n\\\\\\t\\xff\n"));
+    }
+
+    @Test
+    void siblings_areToldApart_andReplacedTogether() {
+        Store<String> drinks = node.store("drinks", Codec.utf8(), Reconciler.siblings());
+        drinks.put("k", "tea", Context.none());
+        drinks.put("k", "milk", Context.none());
+        List<String> siblings = drinks.get("k").siblings();
+
+        assertFailed("get drinks k", 1, "--sibling 1  " + siblings.get(0) + "\n  --sibling 2  " + siblings.get(1));
+        assertFailed("get drinks k --sibling 3", 1, "choose one");
+        assertThat(cluster.run("get drinks k --sibling 2")).isEqualTo(done(siblings.get(1)));
+        assertThat(cluster.run("scan drinks").out().lines()).containsExactlyInAnyOrder("k\ttea", "k\tmilk");
+
+        cluster.run("put drinks k water");
+        assertThat(drinks.get("k").siblings()).containsExactly("water");
+    }
+
+    @Test
+    void records_showAsJson_andAreNotMixedWithText() {
+        Counters likes = Counters.open(node, "likes");
+        likes.add("post", 7);
+
+        assertThat(cluster.run("get likes post")).isEqualTo(done("{\"count\":7}\n"));
+        assertThat(cluster.run("scan likes")).isEqualTo(done("post\t{\"count\":7}\n"));
+        assertFailed("put likes post 8", 1, "store likes holds records");
+        assertFailed("put likes other 8", 1, "store likes holds records");
+
+        ByteArrayOutputStream raw = new ByteArrayOutputStream();
+        cluster.run("get --raw likes post", raw);
+        CommandLineCluster.dynamo(
+                "put --raw likes copy - --connect " + cluster.seed(), raw.toByteArray(), new ByteArrayOutputStream());
+        assertThat(List.of(likes.get("post"), likes.get("other"), likes.get("copy")))
+                .containsExactly(7L, 0L, 7L);
+    }
+
+    private static Run done(String out) {
+        return new Run(0, out, "");
+    }
+
+    private static void assertFailed(String line, int exitCode, String reason) {
+        Run run = cluster.run(line);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(exitCode);
+        assertThat(run.err()).contains(reason).doesNotContain("\tat ");
+        assertThat(run.out()).isEmpty();
+    }
+}
