@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.dynamo</groupId>
     <artifactId>dynamo-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>examples</artifactId>
@@ -22,6 +22,10 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <license.skipAddThirdParty>true</license.skipAddThirdParty>
+    <gpg.skip>true</gpg.skip>
     <!-- A program may print. -->
     <forbidden.output.skip>true</forbidden.output.skip>
   </properties>

@@ -16,12 +16,12 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.client.proto.RpcStatus;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.OperationLimit;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -124,11 +124,14 @@ public final class ErrorMapper {
         if (failure.getKind() == Kind.KIND_DEFECT) {
             LOG.error("a client's request failed because of a bug in this library; please report it", cause);
         }
-        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+        RpcStatus details = RpcStatus.newBuilder()
                 .setCode(code(failure).value())
                 .setMessage(shortened(String.valueOf(cause.getMessage())))
                 .addDetails(Any.pack(failure))
-                .build());
+                .build();
+        Metadata trailers = new Metadata();
+        trailers.put(DETAILS, details.toByteArray());
+        return code(failure).toStatus().withDescription(details.getMessage()).asRuntimeException(trailers);
     }
 
     private static String shortened(String message) {
@@ -236,7 +239,7 @@ public final class ErrorMapper {
             return null;
         }
         try {
-            for (Any detail : com.google.rpc.Status.parseFrom(details).getDetailsList()) {
+            for (Any detail : RpcStatus.parseFrom(details).getDetailsList()) {
                 if (detail.is(Failure.class)) {
                     return detail.unpack(Failure.class);
                 }

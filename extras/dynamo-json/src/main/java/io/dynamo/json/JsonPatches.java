@@ -15,6 +15,9 @@ public final class JsonPatches implements JsonDocuments {
     private static final Comparator<JsonNode> BY_VALUE =
             (a, b) -> a.isNumber() && b.isNumber() ? a.decimalValue().compareTo(b.decimalValue()) : a.equals(b) ? 0 : 1;
 
+    /** Called by the service loader. */
+    public JsonPatches() {}
+
     @Override
     public String show(Document document) {
         return Json.of(document);

@@ -138,6 +138,16 @@ class DocsTest {
     }
 
     @Test
+    void dependency_inAnyDocument_hasTheVersionOfTheBuild() {
+        Pattern version = Pattern.compile("<artifactId>dynamo-[\\w-]+</artifactId>\\s*<version>([^<$]+)</version>");
+        Stream<String> versions = Stream.concat(Stream.of(document("pom.xml")), documents().stream())
+                .flatMap(file -> version.matcher(Repository.read(file)).results())
+                .map(found -> found.group(1));
+
+        assertThat(versions.distinct()).hasSize(1);
+    }
+
+    @Test
     void paper_hasEveryRow() {
         String paper = Repository.read(document("docs/paper.md"));
         for (int row = 1; row <= 65; row++) {

@@ -94,7 +94,8 @@ class SourceRulesTest {
         Set<Path> packages = new TreeSet<>();
         for (Path file : repository.files()) {
             if (repository.name(file).contains("src/main/java/")
-                    && file.toString().endsWith(".java")) {
+                    && file.toString().endsWith(".java")
+                    && !file.endsWith("module-info.java")) {
                 packages.add(file.getParent());
             }
         }

@@ -1,0 +1,38 @@
+/** The node. Applications open it through {@link io.dynamo.api.DynamoNode}. */
+// The testkit is built later. Protobuf, Config and Micrometer declare their module names, but have no descriptors.
+@SuppressWarnings({"module", "requires-automatic"})
+module io.dynamo.core {
+    requires transitive io.dynamo.api;
+    requires com.github.benmanes.caffeine;
+    requires com.google.protobuf;
+    requires org.slf4j;
+    requires typesafe.config;
+    requires static micrometer.core;
+
+    exports io.dynamo.core.antientropy to
+            io.dynamo.testkit;
+    exports io.dynamo.core.codec to
+            io.dynamo.testkit;
+    exports io.dynamo.core.config to
+            io.dynamo.testkit;
+    exports io.dynamo.core.coordinator to
+            io.dynamo.testkit;
+    exports io.dynamo.core.embedded to
+            io.dynamo.spring,
+            io.dynamo.testkit;
+    exports io.dynamo.core.merkle to
+            io.dynamo.testkit;
+    exports io.dynamo.core.node to
+            io.dynamo.testkit;
+    exports io.dynamo.core.ring to
+            io.dynamo.testkit;
+    exports io.dynamo.core.runtime to
+            io.dynamo.testkit;
+    exports io.dynamo.core.versioning to
+            io.dynamo.testkit;
+    exports io.dynamo.core.wire to
+            io.dynamo.testkit;
+
+    provides io.dynamo.api.NodeProvider with
+            io.dynamo.core.embedded.CoreNodeProvider;
+}

@@ -1,0 +1,13 @@
+/**
+ * Plain Java records and counters that merge by themselves, and a JSON codec. An application opens the packages of its
+ * records to {@code tools.jackson.databind}.
+ */
+module io.dynamo.json {
+    requires transitive io.dynamo.api;
+    requires tools.jackson.databind;
+
+    exports io.dynamo.json;
+
+    provides io.dynamo.spi.JsonDocuments with
+            io.dynamo.json.JsonPatches;
+}
