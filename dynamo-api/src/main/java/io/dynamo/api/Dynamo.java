@@ -14,6 +14,7 @@ public interface Dynamo extends AutoCloseable {
      *
      * <p>If a store is opened more than once, pass the same codec and reconciler objects each time.
      * Keep a method reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object.
+     * Only {@link Codec#bytes()} without a merge function, as tools use it, may be open beside another codec.
      *
      * @param name any name; the configuration need not mention it
      * @throws IllegalStateException if the store was opened before with another codec or reconciler

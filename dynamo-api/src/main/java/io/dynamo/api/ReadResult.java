@@ -41,6 +41,15 @@ public interface ReadResult<V> {
     Optional<Instant> expiresAt();
 
     /**
+     * Returns when one sibling expires.
+     *
+     * @param sibling its index in {@link #siblings()}
+     * @return the time; empty if it never expires
+     * @throws IndexOutOfBoundsException if there is no such sibling
+     */
+    Optional<Instant> expiresAt(int sibling);
+
+    /**
      * Returns the nodes whose answers were merged.
      *
      * @return their ids, at least R

@@ -61,11 +61,13 @@ public final class Stores {
         Objects.requireNonNull(codec, "codec");
         Objects.requireNonNull(reconciler, "reconciler");
         StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
-        TypedStore<?> store = opened.get(name);
+        boolean isRaw = codec == Codec.bytes() && (mode == StoreMode.LWW || reconciler == Reconciler.<V>siblings());
+        String handle = isRaw ? name + "/" + mode : name;
+        TypedStore<?> store = opened.get(handle);
         if (store == null) {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = byName.apply(name, mode);
-            store = opened.computeIfAbsent(name, ignored -> new TypedStore<>(this, bytes, name, codec, reconciler));
+            store = opened.computeIfAbsent(handle, ignored -> new TypedStore<>(this, bytes, name, codec, reconciler));
         }
         if (store.codec != codec || store.reconciler != reconciler) {
             throw new IllegalStateException("store " + name

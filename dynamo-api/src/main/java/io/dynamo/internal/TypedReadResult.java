@@ -90,6 +90,12 @@ final class TypedReadResult<V> implements ReadResult<V> {
     }
 
     @Override
+    public Optional<Instant> expiresAt(int sibling) {
+        long millis = read.values().get(sibling).expiresAtMillis();
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+
+    @Override
     public List<V> siblings() {
         return values;
     }

@@ -483,7 +483,8 @@ abstract class StoreContract extends ScanContract {
         assertThatThrownBy(() -> store.get("k", Option.r(6)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("r = 6");
-        assertThatThrownBy(() -> dynamo.store("bad", Codec.bytes(), Reconciler.siblings()))
+        assertThat(dynamo.store("bad", Codec.bytes(), Reconciler.siblings()).get("none").siblings()).isEmpty();
+        assertThatThrownBy(() -> dynamo.store("bad", Codec.bytes(), (a, b) -> a))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> texts("last"))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -39,7 +39,12 @@ class CartsTest {
             List<String> answered,
             boolean sessionExpired,
             Trace trace)
-            implements ReadResult<AddWinsCart> {}
+            implements ReadResult<AddWinsCart> {
+        @Override
+        public Optional<Instant> expiresAt(int sibling) {
+            return expiresAt;
+        }
+    }
 
     private final List<String> calls = new ArrayList<>();
     private final CompletableFuture<Optional<AddWinsCart>> updated = new CompletableFuture<>();
