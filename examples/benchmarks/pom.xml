@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
     </dependency>
     <dependency>

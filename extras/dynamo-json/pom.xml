@@ -12,7 +12,7 @@
   <artifactId>dynamo-json</artifactId>
 
   <name>Dynamo JSON</name>
-  <description>Plain Java records and counters that merge by themselves, and a JSON codec.</description>
+  <description>Plain Java records and counters that merge by themselves, a JSON codec, and backups as JSON Lines.</description>
 
   <dependencies>
     <dependency>

@@ -1,11 +1,12 @@
 /**
- * Plain Java records and counters that merge by themselves, and a JSON codec. An application opens the packages of its
- * records to {@code tools.jackson.databind}.
+ * Plain Java records and counters that merge by themselves, a JSON codec, and backups. An application opens the packages of
+ * its records to {@code tools.jackson.databind}.
  */
 module io.dynamo.json {
     requires transitive io.dynamo.api;
     requires tools.jackson.databind;
 
+    exports io.dynamo.backup;
     exports io.dynamo.json;
 
     provides io.dynamo.spi.JsonDocuments with

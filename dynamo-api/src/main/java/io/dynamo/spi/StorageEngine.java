@@ -1,6 +1,5 @@
 package io.dynamo.spi;
 
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -52,14 +51,6 @@ public interface StorageEngine extends AutoCloseable {
 
     /** Makes everything written so far survive a power failure. */
     void flush();
-
-    /**
-     * Copies a consistent snapshot of the whole engine to a new directory, which an engine of the same kind can open.
-     *
-     * @param directory the new directory; must not exist
-     * @throws UnsupportedOperationException if the engine stores nothing on disk
-     */
-    void checkpoint(Path directory);
 
     /**
      * Returns whether reads are as cheap as memory access, so that a cache in front of the engine would be useless.

@@ -483,7 +483,10 @@ abstract class StoreContract extends ScanContract {
         assertThatThrownBy(() -> store.get("k", Option.r(6)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("r = 6");
-        assertThat(dynamo.store("bad", Codec.bytes(), Reconciler.siblings()).get("none").siblings()).isEmpty();
+        assertThat(dynamo.store("bad", Codec.bytes(), Reconciler.siblings())
+                        .get("none")
+                        .siblings())
+                .isEmpty();
         assertThatThrownBy(() -> dynamo.store("bad", Codec.bytes(), (a, b) -> a))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> texts("last"))

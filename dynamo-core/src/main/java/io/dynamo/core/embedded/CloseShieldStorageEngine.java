@@ -5,7 +5,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +47,6 @@ final class CloseShieldStorageEngine implements StorageEngine {
     @Override
     public void flush() {
         open().flush();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        open().checkpoint(directory);
     }
 
     @Override

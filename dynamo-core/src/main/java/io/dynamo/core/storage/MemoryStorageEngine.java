@@ -6,7 +6,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -101,12 +100,6 @@ final class MemoryStorageEngine implements StorageEngine {
     @Override
     public void flush() {
         checkOpen();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        throw new UnsupportedOperationException(
-                "the memory engine has no files to copy: use storage.engine = rocksdb for checkpoints");
     }
 
     @Override

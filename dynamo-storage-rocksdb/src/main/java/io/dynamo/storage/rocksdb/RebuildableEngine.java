@@ -6,7 +6,6 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -126,11 +125,6 @@ final class RebuildableEngine implements StorageEngine {
     @Override
     public void flush() {
         current.flush();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        current.checkpoint(directory);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.storage.rocksdb.SequenceFile.Reading;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -159,25 +157,6 @@ final class RocksDbStorageEngine implements StorageEngine {
         StorageException failure = synced.join();
         if (failure != null) {
             throw failure;
-        }
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        enter();
-        try {
-            Path target = directory.toAbsolutePath().normalize();
-            Files.createDirectory(target);
-            long sequence = database.db().getLatestSequenceNumber();
-            try (Checkpoint checkpoint = Checkpoint.create(database.db())) {
-                checkpoint.createCheckpoint(target.resolve("db").toString());
-            }
-            // The sequence file comes last: without it, an incomplete checkpoint is refused at open.
-            RollbackCheck.create(target, sequence);
-        } catch (IOException | RocksDBException e) {
-            throw RocksDbErrors.failed("checkpoint to " + directory, path, e);
-        } finally {
-            nativeCallGuard.exit();
         }
     }
 

@@ -34,7 +34,7 @@ final class RollbackCheck {
                 reading = Reading.without(State.MISSING);
             }
             if (!exists && reading.state() == State.MISSING) {
-                create(settings.path(), 0);
+                create(settings.path());
                 reading = SequenceFile.read(settings.sequenceFile());
             }
             refuseMismatch(settings, reading);
@@ -46,8 +46,8 @@ final class RollbackCheck {
     }
 
     /** Creates the sequence file of the engine at a path, and syncs the directories that contain it. */
-    static void create(Path path, long sequence) throws IOException {
-        SequenceFile.create(path.resolve("sequence"), sequence);
+    private static void create(Path path) throws IOException {
+        SequenceFile.create(path.resolve("sequence"), 0);
         syncDirectory(path);
         if (path.getParent() != null) {
             syncDirectory(path.getParent());

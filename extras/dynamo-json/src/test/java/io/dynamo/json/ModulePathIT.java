@@ -42,6 +42,7 @@ class ModulePathIT {
                         "io.dynamo.api.cart",
                         "io.dynamo.api.document",
                         "io.dynamo.client",
+                        "io.dynamo.backup",
                         "io.dynamo.json",
                         "io.dynamo.spi");
     }

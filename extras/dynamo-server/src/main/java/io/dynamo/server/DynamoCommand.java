@@ -54,6 +54,8 @@ import picocli.CommandLine.Spec;
             GetCommand.class,
             DeleteCommand.class,
             ScanCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             PlanCommand.class
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

@@ -5,7 +5,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -74,11 +73,6 @@ final class CountingEngine implements StorageEngine {
     @Override
     public void flush() {
         engine.flush();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        engine.checkpoint(directory);
     }
 
     @Override

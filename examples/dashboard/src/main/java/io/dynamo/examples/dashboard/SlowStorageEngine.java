@@ -5,7 +5,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -61,11 +60,6 @@ final class SlowStorageEngine implements StorageEngine {
     @Override
     public void flush() {
         inner.flush();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        inner.checkpoint(directory);
     }
 
     @Override

@@ -310,25 +310,6 @@ public abstract class StorageEngineContract extends StorageEngineConcurrencyCont
     }
 
     @Test
-    void checkpoint_opensAsASnapshot() {
-        Path copy = temporary.resolve("copy");
-        put("a", "1");
-        if (!persistent()) {
-            assertThatThrownBy(() -> engine.checkpoint(copy)).isInstanceOf(UnsupportedOperationException.class);
-            return;
-        }
-        engine.checkpoint(copy);
-        put("a", "2");
-        put("b", "2");
-        try (StorageEngine restored = open(copy)) {
-            assertThat(restored.get(KeySpace.RECORDS, bytes("a"))).isEqualTo(bytes("1"));
-            assertThat(restored.get(KeySpace.RECORDS, bytes("b"))).isNull();
-            write(restored, new WriteBatch().put(KeySpace.RECORDS, bytes("a"), bytes("3")), Durability.SYNC);
-        }
-        assertThat(value("a")).isEqualTo("2");
-    }
-
-    @Test
     void randomChanges_againstAModel_agree() {
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
         int rounds = Integer.getInteger("dynamo.rounds", 10);

@@ -5,7 +5,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -92,11 +91,6 @@ final class VirtualStorageEngine implements StorageEngine {
     public void flush() {
         checkOpen();
         disk.syncAll();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        throw new UnsupportedOperationException("a virtual disk has no directories");
     }
 
     @Override

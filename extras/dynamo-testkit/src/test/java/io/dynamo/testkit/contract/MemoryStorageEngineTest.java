@@ -1,7 +1,6 @@
 package io.dynamo.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.core.storage.MemoryStorageProvider;
@@ -69,15 +68,6 @@ class MemoryStorageEngineTest extends StorageEngineContract {
             assertThat(write(engine, new WriteBatch().deleteRange(KeySpace.RECORDS, bytes(""), bytes("z"))))
                     .isNull();
             assertThat(engine.statistics()).containsEntry("entries", 0L).containsEntry("bytes", 0L);
-        }
-    }
-
-    @Test
-    void checkpoint_always_isUnsupported() {
-        try (StorageEngine engine = engineOf(1_024)) {
-            assertThatThrownBy(() -> engine.checkpoint(Path.of("none")))
-                    .isInstanceOf(UnsupportedOperationException.class)
-                    .hasMessageContaining("storage.engine = rocksdb");
         }
     }
 

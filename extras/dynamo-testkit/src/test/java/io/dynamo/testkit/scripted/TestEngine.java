@@ -7,7 +7,6 @@ import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -253,11 +252,6 @@ public final class TestEngine implements StorageEngine {
     @Override
     public void flush() {
         kept.flush();
-    }
-
-    @Override
-    public void checkpoint(Path directory) {
-        kept.checkpoint(directory);
     }
 
     /** The data outlives the engine. */

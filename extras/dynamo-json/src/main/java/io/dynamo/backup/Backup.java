@@ -1,0 +1,290 @@
+package io.dynamo.backup;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterStatus;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Entry;
+import io.dynamo.api.NodeStatus;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.UnavailableException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the stores of a running cluster to one gzipped JSON Lines file, which {@link Restore} reads.
+ *
+ * <pre>{@code
+ * Backup.Summary saved = Backup.of(dynamo).writeTo(Path.of("shop.jsonl.gz"));
+ * }</pre>
+ *
+ * <p>Each key is saved as it was at some moment of the backup, with its siblings and their times of expiry. The file has
+ * every write that was acknowledged before {@link Summary#completeBefore()}. It is no snapshot of one instant. Memory
+ * does not grow with the data.
+ *
+ * <p>Thread: one at a time. Writing blocks; an interrupt ends it with {@link InterruptedIOException}.
+ */
+public final class Backup {
+    private final Dynamo dynamo;
+    private final Set<String> only = new TreeSet<>();
+    private boolean mayDegrade;
+    private boolean isFullSpeed;
+    private Duration patience = Duration.ofSeconds(30);
+    private Consumer<Progress> listener = progress -> {};
+
+    /**
+     * What a backup has saved.
+     *
+     * @param completeBefore the file has every write that was acknowledged before this time, by this machine's clock;
+     *     empty if the backup is {@linkplain Backup#degraded() degraded}
+     */
+    public record Summary(List<String> stores, long keys, Optional<Instant> completeBefore) {}
+
+    private Backup(Dynamo dynamo) {
+        this.dynamo = dynamo;
+    }
+
+    /** {@return a backup of all stores, through a node or a client} */
+    public static Backup of(Dynamo dynamo) {
+        return new Backup(Objects.requireNonNull(dynamo, "dynamo"));
+    }
+
+    /** Saves only this store, and those named by further calls. */
+    public Backup store(String name) {
+        only.add(name);
+        return this;
+    }
+
+    /** Goes on without members that are down, as long as each key has one owner. The file may then lack recent writes. */
+    public Backup degraded() {
+        mayDegrade = true;
+        return this;
+    }
+
+    /** Takes all that the cluster gives. By default a backup rests most of the time, so that other requests stay fast. */
+    public Backup fullSpeed() {
+        isFullSpeed = true;
+        return this;
+    }
+
+    /** Sets how long to wait for a member that is down, as during a restart; by default 30 s. */
+    public Backup patience(Duration limit) {
+        patience = Pace.checked(limit);
+        return this;
+    }
+
+    /** Reports after each key and each failed attempt, on the thread that writes. */
+    public Backup onProgress(Consumer<Progress> listener) {
+        this.listener = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    /**
+     * Writes the backup to a file that only its owner may read. It replaces an earlier file only once it is whole and
+     * on the disk.
+     *
+     * @see #writeTo(OutputStream)
+     */
+    public Summary writeTo(Path file) throws IOException {
+        Path target = file.toAbsolutePath();
+        Path directory = target.getParent();
+        if (directory == null
+                || !Files.isDirectory(directory)
+                || (Files.exists(target) && !Files.isRegularFile(target))) {
+            throw new IOException(file + "; allowed: a regular file in a directory that exists");
+        }
+        Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");
+        part.toFile().deleteOnExit();
+        try {
+            Summary summary;
+            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+                summary = writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+            return summary;
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /**
+     * Writes the backup to a stream, and leaves it open. What a failed backup has written cannot be restored.
+     *
+     * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #patience patience}
+     * @throws IllegalArgumentException if the cluster lacks a store that was named
+     */
+    public Summary writeTo(OutputStream out) throws IOException {
+        return new Run().write(Objects.requireNonNull(out, "out"));
+    }
+
+    private final class Run {
+        private final Pace pace = new Pace(patience, isFullSpeed);
+        private Optional<Instant> completeBefore = Optional.empty();
+        private long keys;
+        private long total;
+
+        Summary write(OutputStream out) throws IOException {
+            ClusterStatus status = awaitHints();
+            Map<String, StoreMode> stores = stores(status);
+            BackupWriter writer = new BackupWriter(out, stores);
+            if (only.isEmpty()) {
+                long copies = status.nodes().stream()
+                        .mapToLong(node -> node.usage().keys())
+                        .sum();
+                total = copies
+                        / Math.min(
+                                status.nodes().size(),
+                                status.membership().quorum("").n());
+            }
+            for (Map.Entry<String, StoreMode> store : stores.entrySet()) {
+                save(store.getKey(), store.getValue(), writer);
+            }
+            Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
+            writer.finish(summary);
+            return summary;
+        }
+
+        /**
+         * Finds the time before which every write is on an owner of its key, where a scan of all owners finds it
+         * (ADR 0049). That is the start of the backup, unless older hints outlast the patience.
+         */
+        private ClusterStatus awaitHints() throws IOException {
+            Instant start = Instant.now();
+            while (true) {
+                Instant asked = Instant.now();
+                ClusterStatus status = status();
+                List<String> unknown = new ArrayList<>(status.silent());
+                status.nodes().stream().filter(NodeStatus::isCountingHints).forEach(node -> unknown.add(node.id()));
+                Instant time = status.nodes().stream()
+                        .flatMap(node -> node.hints().stream())
+                        .map(hints -> asked.minus(hints.oldest()))
+                        .reduce(start, BinaryOperator.minBy(Comparator.naturalOrder()));
+                if (mayDegrade && !status.silent().isEmpty()) {
+                    return status;
+                }
+                if ((unknown.isEmpty() && time.equals(start)) || !await(waitingFor(unknown))) {
+                    if (!unknown.isEmpty() && !mayDegrade) {
+                        throw failed("no answer from " + String.join(", ", unknown), null);
+                    }
+                    completeBefore =
+                            unknown.isEmpty() ? Optional.of(time.truncatedTo(ChronoUnit.MILLIS)) : Optional.empty();
+                    pace.advance();
+                    return status;
+                }
+            }
+        }
+
+        private static String waitingFor(List<String> members) {
+            return members.isEmpty() ? "hints to be handed off" : "member " + String.join(", ", members);
+        }
+
+        private ClusterStatus status() {
+            try {
+                return dynamo.admin().status().toCompletableFuture().join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+        }
+
+        private Map<String, StoreMode> stores(ClusterStatus status) {
+            Map<String, StoreMode> stores = new TreeMap<>();
+            status.nodes().stream()
+                    .flatMap(node -> node.stores().stream())
+                    .filter(store -> store.mode() != StoreMode.UNDECIDED)
+                    .forEach(store -> stores.putIfAbsent(store.name(), store.mode()));
+            if (!stores.keySet().containsAll(only)) {
+                throw new IllegalArgumentException("stores = " + only + "; the cluster has: " + stores.keySet());
+            }
+            stores.keySet().removeIf(name -> !only.isEmpty() && !only.contains(name));
+            return stores;
+        }
+
+        /** Scans all owners of each key. After a failure it goes on behind the last key that it has saved. */
+        private void save(String name, StoreMode mode, BackupWriter writer) throws IOException {
+            Store<byte[]> store = SavedKey.open(dynamo, name, mode);
+            String last = null;
+            int excused = 0;
+            while (true) {
+                int replicas = 0;
+                try {
+                    replicas = Math.max(1, owners(name) - excused);
+                    Option[] options = last == null
+                            ? new Option[] {Option.r(replicas)}
+                            : new Option[] {Option.r(replicas), Option.after(last)};
+                    for (Entry<byte[]> entry : (Iterable<Entry<byte[]>>) store.scan("", options)::iterator) {
+                        writer.write(new SavedKey(name, entry.key(), SavedKey.values(entry.read())));
+                        last = entry.key();
+                        listener.accept(new Progress("saving " + name, ++keys, total));
+                        pace.advance();
+                    }
+                    pace.advance();
+                    return;
+                } catch (DynamoException e) {
+                    if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
+                        excused++;
+                        completeBefore = Optional.empty();
+                    } else if (!Pace.mayPass(e)) {
+                        throw e;
+                    } else if (!await("the cluster: " + e.getMessage())) {
+                        throw failed(String.valueOf(e.getMessage()), e);
+                    }
+                }
+            }
+        }
+
+        /** Returns how many owners serve the reads of a key: N, or fewer in a small cluster, where a joiner is none yet. */
+        private int owners(String store) {
+            ClusterAdmin.Membership now = dynamo.admin().members();
+            long nodes = now.moves().isEmpty()
+                    ? now.members().size()
+                    : now.moves().stream()
+                            .flatMap(move ->
+                                    (now.phase() == ClusterAdmin.Phase.COPYING ? move.from() : move.to()).stream())
+                            .distinct()
+                            .count();
+            return (int) Math.min(now.quorum(store).n(), nodes);
+        }
+
+        private boolean await(String what) throws InterruptedIOException {
+            listener.accept(new Progress("waiting for " + what, keys, total));
+            return pace.awaitRetry();
+        }
+
+        private UnavailableException failed(String why, @Nullable DynamoException cause) {
+            return new UnavailableException(
+                    "the backup has failed: " + why + ". Start the members that are down"
+                            + (mayDegrade ? "" : ", or ask for a degraded backup, which may lack recent writes"),
+                    Outcome.NOT_APPLIED,
+                    null,
+                    cause);
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.dynamo.backup;
+
+import io.dynamo.api.StoreMode;
+import io.dynamo.internal.Stores;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** Reads what {@link BackupWriter} writes, gzipped or not. The file is known to be whole only after its last key. */
+final class BackupReader implements Closeable {
+    private static final int GZIP_FIRST_BYTE = 0x1f;
+
+    /** The stores that the lines read so far name. One that only a hand-made line names is {@code UNDECIDED}. */
+    final Map<String, StoreMode> stores = new TreeMap<>();
+
+    private final Path file;
+    private final boolean isHandMade;
+    private final BufferedInputStream bytes;
+    private final MessageDigest digest = BackupWriter.sha256();
+    private @Nullable BufferedReader lines;
+    private long lineNumber;
+    private boolean hasEnded;
+    private Optional<Instant> completeBefore = Optional.empty();
+
+    /** Opens a file. In a hand-made one, header and trailer are optional, and the checksum does not count. */
+    BackupReader(Path file, boolean isHandMade) throws IOException {
+        this.file = file;
+        this.isHandMade = isHandMade;
+        this.bytes = new BufferedInputStream(Files.newInputStream(file));
+    }
+
+    /** Returns the next key; null after the last one. */
+    @Nullable
+    SavedKey next() throws IOException {
+        try {
+            for (String text = readLine(); text != null; text = readLine()) {
+                SavedKey saved = parse(text);
+                digest.update((text + "\n").getBytes(StandardCharsets.UTF_8));
+                if (saved != null) {
+                    return saved;
+                }
+            }
+            require(hasEnded || isHandMade, "the file is cut short: it has no trailer");
+            return null;
+        } catch (EOFException e) {
+            throw damaged("the file is cut short", e);
+        } catch (ZipException | CharacterCodingException e) {
+            throw damaged("the file is damaged (" + e.getMessage() + ")", e);
+        } catch (JacksonException e) {
+            throw damaged("not JSON (" + e.getOriginalMessage() + ")", e);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw damaged(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    Optional<Instant> completeBefore() {
+        return completeBefore;
+    }
+
+    private @Nullable String readLine() throws IOException {
+        lineNumber++;
+        if (lines == null) {
+            bytes.mark(1);
+            boolean isGzip = bytes.read() == GZIP_FIRST_BYTE;
+            bytes.reset();
+            InputStream plain = isGzip ? new GZIPInputStream(bytes, BackupWriter.BUFFER_BYTES) : bytes;
+            lines = new BufferedReader(new InputStreamReader(plain, StandardCharsets.UTF_8.newDecoder()));
+        }
+        return lines.readLine();
+    }
+
+    private @Nullable SavedKey parse(String text) {
+        JsonNode line = BackupWriter.JSON.readTree(text);
+        require(isHandMade || !hasEnded, "the file goes on after its trailer");
+        require(
+                isHandMade || line.has("format") == (lineNumber == 1),
+                "the first line, and no other, must be a header");
+        if (line.has("format")) {
+            parseHeader(line);
+        } else if (line.has("sha256")) {
+            String found = HexFormat.of().formatHex(digest.digest());
+            require(isHandMade || found.equals(string(line, "sha256")), "the file was changed: its checksum is wrong");
+            hasEnded = true;
+            completeBefore = isHandMade ? Optional.empty() : Optional.ofNullable(instant(line, "completeBefore"));
+        } else if (!line.isMissingNode()) {
+            return parseKey(line);
+        }
+        return null;
+    }
+
+    private void parseHeader(JsonNode header) {
+        require(string(header, "format").equals(BackupWriter.FORMAT), "not a backup of Dynamo");
+        require(
+                header.path("version").asInt(0) == BackupWriter.VERSION,
+                "the backup has format version " + header.path("version") + "; this release reads version "
+                        + BackupWriter.VERSION + ": restore it with the release that wrote it");
+        for (String name : header.path("stores").propertyNames()) {
+            String mode = string(header.path("stores"), name);
+            require(mode.equals("lww") || mode.equals("siblings"), "mode = " + mode + "; allowed: lww, siblings");
+            stores.put(name, StoreMode.valueOf(mode.toUpperCase(Locale.ROOT)));
+        }
+    }
+
+    private SavedKey parseKey(JsonNode line) {
+        requireOnly(line, "store", "key", "values");
+        String store = string(line, "store");
+        String key = string(line, "key");
+        Stores.checkName(store);
+        require(!key.isEmpty(), "key is empty");
+        require(
+                line.path("values").isArray() && !line.path("values").isEmpty(),
+                "values must be a list of at least one");
+        stores.putIfAbsent(store, StoreMode.UNDECIDED);
+        return new SavedKey(
+                store,
+                key,
+                line.path("values")
+                        .valueStream()
+                        .map(BackupReader::value)
+                        .distinct()
+                        .toList());
+    }
+
+    private static SavedKey.Value value(JsonNode value) {
+        boolean isText = value.has("text");
+        requireOnly(value, isText ? "text" : "base64", "expires");
+        byte[] bytes = isText
+                ? string(value, "text").getBytes(StandardCharsets.UTF_8)
+                : Base64.getDecoder().decode(string(value, "base64"));
+        return new SavedKey.Value(ByteBuffer.wrap(bytes), instant(value, "expires"));
+    }
+
+    private static @Nullable Instant instant(JsonNode object, String field) {
+        return object.hasNonNull(field) ? Instant.parse(string(object, field)).truncatedTo(ChronoUnit.MILLIS) : null;
+    }
+
+    private static String string(JsonNode object, String field) {
+        require(object.path(field).isString(), field + " must be a string");
+        return object.path(field).stringValue();
+    }
+
+    private static void requireOnly(JsonNode object, String... fields) {
+        for (String field : object.propertyNames()) {
+            if (!List.of(fields).contains(field)) {
+                throw new IllegalArgumentException("field " + field + "; allowed: " + String.join(", ", fields));
+            }
+        }
+    }
+
+    private static void require(boolean isValid, String problem) {
+        if (!isValid) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private IOException damaged(String problem, Exception cause) {
+        return new IOException(file + ", line " + lineNumber + ": " + problem, cause);
+    }
+
+    @Override
+    public void close() throws IOException {
+        (lines == null ? bytes : lines).close();
+    }
+}

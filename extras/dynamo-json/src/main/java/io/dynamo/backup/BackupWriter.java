@@ -1,0 +1,83 @@
+package io.dynamo.backup;
+
+import io.dynamo.api.StoreMode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Writes the format of docs/backup.md: gzipped JSON Lines, with a header, one line for each key, and a trailer. */
+final class BackupWriter {
+    static final String FORMAT = "dynamo-backup";
+    static final int VERSION = 1;
+    static final JsonMapper JSON = JsonMapper.shared();
+    static final int BUFFER_BYTES = 64 << 10;
+
+    private final MessageDigest digest = sha256();
+    private final GZIPOutputStream out;
+
+    BackupWriter(OutputStream file, Map<String, StoreMode> stores) throws IOException {
+        out = new GZIPOutputStream(file, BUFFER_BYTES);
+        ObjectNode header = JSON.createObjectNode().put("format", FORMAT).put("version", VERSION);
+        ObjectNode modes = header.putObject("stores");
+        stores.forEach((name, mode) -> modes.put(name, mode.name().toLowerCase(Locale.ROOT)));
+        write(header);
+    }
+
+    void write(SavedKey saved) throws IOException {
+        ObjectNode line = JSON.createObjectNode().put("store", saved.store()).put("key", saved.key());
+        ArrayNode values = line.putArray("values");
+        for (SavedKey.Value value : saved.values()) {
+            byte[] bytes = value.bytes().array();
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            ObjectNode written = text.chars().allMatch(BackupWriter::isText)
+                    ? values.addObject().put("text", text)
+                    : values.addObject().put("base64", Base64.getEncoder().encodeToString(bytes));
+            if (value.expires() != null) {
+                written.put("expires", value.expires().toString());
+            }
+        }
+        write(line);
+    }
+
+    /** Bytes that are not UTF-8 were decoded as the replacement character. */
+    private static boolean isText(int c) {
+        return c != 0xFFFD && (c >= ' ' || c == '\n' || c == '\r' || c == '\t');
+    }
+
+    /** Ends the file. Without this call it is not even valid gzip, so a failed backup never looks whole. */
+    void finish(Backup.Summary summary) throws IOException {
+        write(JSON.createObjectNode()
+                .put("keys", summary.keys())
+                .put(
+                        "completeBefore",
+                        summary.completeBefore().map(Instant::toString).orElse(null))
+                .put("sha256", HexFormat.of().formatHex(digest.digest())));
+        out.finish();
+        out.flush();
+    }
+
+    private void write(ObjectNode line) throws IOException {
+        byte[] bytes = (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        digest.update(bytes);
+        out.write(bytes);
+    }
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JDK has SHA-256", e);
+        }
+    }
+}

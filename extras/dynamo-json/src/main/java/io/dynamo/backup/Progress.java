@@ -1,0 +1,10 @@
+package io.dynamo.backup;
+
+/**
+ * How far a backup or a restore has come.
+ *
+ * @param doing the current step, or what it waits for, in words
+ * @param done the keys that this step has handled
+ * @param total the keys that it will handle; an estimate in a backup, and 0 if it is not known
+ */
+public record Progress(String doing, long done, long total) {}

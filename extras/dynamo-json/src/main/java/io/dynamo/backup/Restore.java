@@ -1,0 +1,377 @@
+package io.dynamo.backup;
+
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreMode;
+import io.dynamo.api.StoreView;
+import io.dynamo.api.UnavailableException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a {@link Backup} into a running cluster of any size, by ordinary writes.
+ *
+ * <pre>{@code
+ * Restore.from(file).into(dynamo);                                          // the keys that have no value
+ * Restore.from(file).store("carts").key("alice").overwrite().into(dynamo);  // one key, as it was
+ * }</pre>
+ *
+ * <p>The whole file is checked before the first write. Keys that are as in the file are skipped, so an interrupted
+ * restore is simply run again. A write that runs beside the restore survives as a sibling, or wins if it is the last.
+ * <b>Keys that were deleted since the backup come back.</b> Memory does not grow with the data.
+ *
+ * <p>Thread: one at a time. Restoring blocks; an interrupt ends it with {@link InterruptedIOException}.
+ */
+public final class Restore {
+    private static final int BATCH_KEYS = 16;
+    private static final int BATCH_KEYS_FULL_SPEED = 128;
+    private static final int BATCH_BYTES = 2 << 20;
+
+    private final Path file;
+    private @Nullable String store;
+    private @Nullable String key;
+    private @Nullable String newName;
+    private boolean mayOverwrite;
+    private boolean isExact;
+    private boolean isDryRun;
+    private boolean isHandMade;
+    private boolean isFullSpeed;
+    private Duration patience = Duration.ofSeconds(30);
+    private Consumer<Progress> listener = progress -> {};
+    int hashesMax = 1 << 21;
+
+    /** What a restore does to a key. */
+    public enum Effect {
+        /** The key had no value, and is written. */
+        CREATED,
+        /** The key had another value, or only some of its siblings, and is written. */
+        REPLACED,
+        /** The file lacks the key, and the restore is {@linkplain Restore#exact() exact}. */
+        DELETED,
+        /** The key is as in the file already. */
+        EQUAL,
+        /** The key has another value, and keeps it. */
+        KEPT,
+        /** The values in the file have expired, and are not written. */
+        EXPIRED
+    }
+
+    /**
+     * What a restore has done, or a dry run would do.
+     *
+     * @param keys the number of keys for each effect that occurred
+     * @param completeBefore that of {@link Backup.Summary}
+     */
+    public record Summary(Map<Effect, Long> keys, Optional<Instant> completeBefore) {}
+
+    private Restore(Path file) {
+        this.file = file;
+    }
+
+    /** {@return a restore of all stores of a backup} The file must be a regular one, as it is read more than once. */
+    public static Restore from(Path file) {
+        return new Restore(Objects.requireNonNull(file, "file"));
+    }
+
+    /** Restores only one store. */
+    public Restore store(String name) {
+        store = Objects.requireNonNull(name, "name");
+        return this;
+    }
+
+    /** Restores only one key of the {@linkplain #store store}. */
+    public Restore key(String key) {
+        this.key = Objects.requireNonNull(key, "key");
+        return this;
+    }
+
+    /** Writes the {@linkplain #store store} into one with another name, and leaves the original as it is. */
+    public Restore as(String name) {
+        newName = Objects.requireNonNull(name, "name");
+        return this;
+    }
+
+    /** Also replaces the keys that have another value. */
+    public Restore overwrite() {
+        mayOverwrite = true;
+        return this;
+    }
+
+    /** {@linkplain #overwrite() Overwrites}, and deletes the keys that the file lacks from the restored stores. */
+    public Restore exact() {
+        isExact = true;
+        return overwrite();
+    }
+
+    /** Checks the file and counts the effects, but changes nothing. */
+    public Restore dryRun() {
+        isDryRun = true;
+        return this;
+    }
+
+    /** Accepts a file that was made or edited by hand: header, trailer and checksum are not required. */
+    public Restore handMade() {
+        isHandMade = true;
+        return this;
+    }
+
+    /** See {@link Backup#fullSpeed()}. */
+    public Restore fullSpeed() {
+        isFullSpeed = true;
+        return this;
+    }
+
+    /** Sets how long to repeat requests while the cluster is overloaded or has no quorum; by default 30 s. */
+    public Restore patience(Duration limit) {
+        patience = Pace.checked(limit);
+        return this;
+    }
+
+    /** Reports after each key and each failed attempt, on the thread that restores. */
+    public Restore onProgress(Consumer<Progress> listener) {
+        this.listener = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    /**
+     * Runs the restore, through a node or a client. A store that the cluster lacks gets the mode that it had.
+     *
+     * @throws IOException if the file cannot be read, or is cut short or damaged; nothing was written
+     * @throws IllegalArgumentException if the file lacks the store or key that was named, or would put siblings into an
+     *     {@code lww} store; nothing was written
+     * @throws UnavailableException if a key cannot be restored; names it and the cause. Others may have been written
+     */
+    public Summary into(Dynamo dynamo) throws IOException {
+        Objects.requireNonNull(dynamo, "dynamo");
+        if (store == null && (key != null || newName != null)) {
+            throw new IllegalArgumentException("a key or a new name needs the name of one store");
+        }
+        if (isExact && key != null) {
+            throw new IllegalArgumentException("an exact restore is for whole stores; overwrite one key instead");
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new NoSuchFileException(file.toString(), null, "no such regular file");
+        }
+        return new Run(dynamo).restore();
+    }
+
+    private final class Run {
+        private final Dynamo dynamo;
+        private final Pace pace = new Pace(patience, isFullSpeed);
+        private final Map<Effect, Long> effects = new EnumMap<>(Effect.class);
+        // By the name in the file. A dry run opens no store that the cluster lacks, since that would define it.
+        private final Map<String, Store<byte[]>> targets = new TreeMap<>();
+        private final Map<String, KeyRestore> batch = new LinkedHashMap<>();
+        private long batchBytes;
+        private long total;
+
+        Run(Dynamo dynamo) {
+            this.dynamo = dynamo;
+        }
+
+        Summary restore() throws IOException {
+            Optional<Instant> completeBefore = check();
+            try (BackupReader reader = new BackupReader(file, isHandMade)) {
+                for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {
+                    if (saved.values().isEmpty()) {
+                        count(Effect.EXPIRED);
+                    } else {
+                        add(saved);
+                    }
+                }
+            }
+            flush();
+            long shares = isExact ? total / hashesMax + 1 : 0;
+            for (long share = 0; share < shares; share++) {
+                deleteOthers(share, shares);
+            }
+            return new Summary(Collections.unmodifiableMap(effects), completeBefore);
+        }
+
+        /** Returns the next key that was asked for, without its expired values. */
+        private @Nullable SavedKey next(BackupReader reader) throws IOException {
+            for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
+                if ((store == null || store.equals(saved.store())) && (key == null || key.equals(saved.key()))) {
+                    return saved.at(Instant.now());
+                }
+            }
+            return null;
+        }
+
+        /** Reads the whole file, and then opens the stores. */
+        private Optional<Instant> check() throws IOException {
+            try (BackupReader reader = new BackupReader(file, isHandMade)) {
+                Set<String> withSiblings = new TreeSet<>();
+                for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {
+                    listener.accept(new Progress("checking the file", ++total, 0));
+                    if (saved.values().size() > 1) {
+                        withSiblings.add(saved.store());
+                    }
+                }
+                if (store != null && !reader.stores.containsKey(store)) {
+                    throw new IllegalArgumentException(
+                            "store = " + store + "; the backup has: " + reader.stores.keySet());
+                }
+                if (key != null && total == 0) {
+                    throw new IllegalArgumentException(
+                            "key = " + key + "; the backup has no such key in store " + store);
+                }
+                reader.stores.keySet().removeIf(name -> store != null && !store.equals(name));
+                open(reader.stores, withSiblings);
+                return reader.completeBefore();
+            }
+        }
+
+        private void open(Map<String, StoreMode> saved, Set<String> withSiblings) {
+            Map<String, StoreMode> defined = dynamo.admin().stores().stream()
+                    .filter(view -> view.mode() != StoreMode.UNDECIDED)
+                    .collect(Collectors.toMap(StoreView::name, StoreView::mode));
+            for (String name : withSiblings) {
+                if (defined.getOrDefault(target(name), saved.get(name)) == StoreMode.LWW) {
+                    throw new IllegalArgumentException("store " + target(name) + " has the mode lww, and would lose"
+                            + " siblings that the backup has; restore into a store with another name");
+                }
+            }
+            saved.forEach((name, mode) -> {
+                if (!isDryRun || defined.containsKey(target(name))) {
+                    targets.put(name, SavedKey.open(dynamo, target(name), defined.getOrDefault(target(name), mode)));
+                }
+            });
+        }
+
+        private String target(String name) {
+            return newName == null ? name : newName;
+        }
+
+        private void add(SavedKey saved) throws IOException {
+            Store<byte[]> target = targets.get(saved.store());
+            if (target == null) {
+                count(Effect.CREATED);
+                return;
+            }
+            String name = target(saved.store()) + "/" + saved.key();
+            if (batch.containsKey(name)
+                    || batch.size() == (isFullSpeed ? BATCH_KEYS_FULL_SPEED : BATCH_KEYS)
+                    || batchBytes >= BATCH_BYTES) {
+                flush();
+            }
+            batch.put(name, new KeyRestore(target.async(), saved, mayOverwrite, isDryRun));
+            saved.values().forEach(value -> batchBytes += value.bytes().capacity());
+        }
+
+        /** Runs the keys of the batch at the same time, and repeats those that fail. */
+        private void flush() throws IOException {
+            while (!batch.isEmpty()) {
+                Map<String, CompletableFuture<Effect>> attempts = new LinkedHashMap<>();
+                batch.forEach((name, restore) -> attempts.put(name, restore.attempt()));
+                UnavailableException stopped = null;
+                for (Map.Entry<String, CompletableFuture<Effect>> attempt : attempts.entrySet()) {
+                    try {
+                        count(attempt.getValue().join());
+                        batch.remove(attempt.getKey());
+                    } catch (CompletionException e) {
+                        stopped = stopped("at " + attempt.getKey(), Objects.requireNonNull(e.getCause()));
+                        if (!(e.getCause() instanceof DynamoException failure && Pace.mayPass(failure))) {
+                            throw stopped;
+                        }
+                        Objects.requireNonNull(batch.get(attempt.getKey())).failed(failure);
+                    }
+                }
+                if (batch.size() < attempts.size()) {
+                    pace.advance();
+                }
+                if (stopped != null && !await()) {
+                    throw stopped;
+                }
+            }
+            batchBytes = 0;
+        }
+
+        /** Deletes what the file lacks, among the keys with a share of all hashes: only so many fit into memory. */
+        private void deleteOthers(long share, long shares) throws IOException {
+            MessageDigest digest = BackupWriter.sha256();
+            LongStream.Builder inFile = LongStream.builder();
+            try (BackupReader reader = new BackupReader(file, isHandMade)) {
+                for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {
+                    long hash = hash(digest, saved.store(), saved.key());
+                    if (Math.floorMod(hash, shares) == share && !saved.values().isEmpty()) {
+                        inFile.add(hash);
+                    }
+                }
+            }
+            long[] kept = inFile.build().sorted().toArray();
+            for (Map.Entry<String, Store<byte[]>> target : targets.entrySet()) {
+                try (Stream<String> keys = target.getValue().keys()) {
+                    for (String found : (Iterable<String>) keys::iterator) {
+                        long hash = hash(digest, target.getKey(), found);
+                        if (Math.floorMod(hash, shares) == share && Arrays.binarySearch(kept, hash) < 0) {
+                            add(new SavedKey(target.getKey(), found, List.of()));
+                        }
+                        pace.advance();
+                    }
+                } catch (QuorumException | OverloadedException e) {
+                    throw stopped("while it listed the keys", e);
+                }
+            }
+            flush();
+        }
+
+        private static long hash(MessageDigest digest, String store, String key) {
+            return ByteBuffer.wrap(digest.digest((store + "/" + key).getBytes(StandardCharsets.UTF_8)))
+                    .getLong();
+        }
+
+        private void count(Effect effect) {
+            effects.merge(effect, 1L, Long::sum);
+            listener.accept(new Progress(isDryRun ? "comparing" : "restoring", done(), total));
+        }
+
+        private long done() {
+            return effects.values().stream().mapToLong(Long::longValue).sum();
+        }
+
+        private boolean await() throws InterruptedIOException {
+            listener.accept(new Progress("waiting for the cluster", done(), total));
+            return pace.awaitRetry();
+        }
+
+        private UnavailableException stopped(String where, Throwable cause) {
+            return new UnavailableException(
+                    "the restore has stopped " + where + ": " + cause.getMessage()
+                            + ". Once that is mended, run it again: it skips what is done",
+                    isDryRun ? Outcome.NOT_APPLIED : Outcome.UNKNOWN,
+                    null,
+                    cause);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.dynamo.backup;
+
+import static io.dynamo.backup.Contents.bytes;
+import static io.dynamo.backup.Contents.cluster;
+import static io.dynamo.backup.Contents.store;
+import static io.dynamo.testkit.ChildProcess.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.json.Counters;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a backup contains, and what it does while a member is down. */
+class BackupTest {
+    private static final Instant LATER = Instant.parse("2999-01-02T03:04:05.678Z");
+
+    private Path file;
+
+    @BeforeEach
+    void name(@TempDir Path directory) {
+        file = directory.resolve("backup.jsonl.gz");
+    }
+
+    private static void fill(Dynamo dynamo) {
+        Store<byte[]> files = store(dynamo, "files");
+        files.put("{a}text\n\"\u00e9\ud83d\ude00", "two\nlines \u00e9\ud83d\ude00".getBytes(StandardCharsets.UTF_8));
+        files.put("binary", bytes("\0\u00ff\u00c3"));
+        files.put("not UTF-8", bytes("caf\u00e9"));
+        files.put("siblings", bytes("one"), Context.none(), Option.expiresAt(LATER));
+        files.put("siblings", bytes("two"), Context.none());
+        files.put("deleted", bytes("x"));
+        files.delete("deleted");
+        files.put("expired", bytes("x"), Option.expiresAt(Instant.ofEpochMilli(1)));
+        store(dynamo, "lww-flags").put("dark", bytes("on"), Option.expiresAt(LATER));
+        store(dynamo, "empty");
+    }
+
+    @Test
+    void backup_ofThreeNodes_restoresIntoOneWithOtherPartitionsAndAnotherLifetime() throws IOException {
+        try (LocalCluster from = cluster(3);
+                LocalCluster to = cluster(1, "cluster.partitions", "3", "stores.files.expires-after", "1h")) {
+            fill(from.node("a"));
+            Counters.open(from.node("a"), "likes").add("post", 5);
+            Counters.open(to.node("a"), "likes");
+            Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+
+            Backup.Summary saved = Backup.of(from.node("a")).writeTo(file);
+            Restore.Summary restored = Restore.from(file).into(to.node("a"));
+
+            assertThat(saved.stores()).containsExactly("empty", "files", "likes", "lww-flags");
+            assertThat(saved.completeBefore().orElseThrow()).isBetween(before, Instant.now());
+            assertThat(restored)
+                    .isEqualTo(new Restore.Summary(Map.of(Restore.Effect.CREATED, 6L), saved.completeBefore()));
+            for (String store : saved.stores()) {
+                assertThat(Contents.of(to.node("a"), store)).isEqualTo(Contents.of(from.node("a"), store));
+            }
+            assertThat(Contents.of(to.node("a"), "files"))
+                    .containsEntry("siblings", Set.of("one until " + LATER, "two"));
+            Counters likes = Counters.open(to.node("a"), "likes");
+            likes.add("post", 1);
+            assertThat(likes.get("post")).isEqualTo(6);
+        }
+    }
+
+    /** The golden file never changes: every later release must restore it. */
+    @Test
+    void formatOne_isStillWrittenAndRead() throws IOException {
+        Path golden = Path.of("src/test/resources/golden/backup-1.jsonl");
+        try (LocalCluster from = cluster(1);
+                LocalCluster to = cluster(1)) {
+            fill(from.node("a"));
+            Backup.of(from.node("a")).writeTo(file);
+            Restore.from(golden).into(to.node("a"));
+
+            for (String store : List.of("files", "lww-flags")) {
+                assertThat(Contents.of(to.node("a"), store)).isEqualTo(Contents.of(from.node("a"), store));
+            }
+            try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+                assertThat(comparable(new String(in.readAllBytes(), StandardCharsets.UTF_8)))
+                        .containsExactlyInAnyOrderElementsOf(comparable(Files.readString(golden)));
+            }
+        }
+    }
+
+    /** The checksum depends on the order of the keys, which is not a part of the format. */
+    private static List<String> comparable(String backup) {
+        return backup.replaceAll("(\"(completeBefore|sha256)\":)\"[^\"]*\"", "$1")
+                .lines()
+                .toList();
+    }
+
+    @Test
+    void storeThatTheClusterLacks_isRefused_andNamedOnesAreSavedAlone() throws IOException {
+        try (LocalCluster cluster = cluster(1)) {
+            fill(cluster.node("a"));
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(
+                            () -> Backup.of(cluster.node("a")).store("flies").writeTo(file))
+                    .withMessage("stores = [flies]; the cluster has: [empty, files, lww-flags]");
+            assertThat(Backup.of(cluster.node("a"))
+                            .store("lww-flags")
+                            .writeTo(file)
+                            .keys())
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void memberDown_failsAndKeepsTheOldFile_unlessDegraded() throws IOException {
+        try (LocalCluster cluster = cluster(3)) {
+            fill(cluster.node("a"));
+            Files.writeString(file, "old");
+            cluster.kill("c");
+            Backup backup = Backup.of(cluster.node("a")).patience(Duration.ZERO);
+
+            assertThatThrownBy(() -> backup.writeTo(file))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("no answer from c");
+            assertThat(file).hasContent("old");
+            assertThat(file.getParent().toFile().list()).hasSize(1);
+
+            Backup.Summary saved = backup.degraded().writeTo(file);
+            assertThat(saved.keys()).isEqualTo(5);
+            assertThat(saved.completeBefore()).isEmpty();
+        }
+    }
+
+    @Test
+    void memberDiesHalfWay_fails_andWhatWasWrittenCannotBeRestored() throws IOException {
+        try (LocalCluster cluster = cluster(3);
+                OutputStream out = Files.newOutputStream(file)) {
+            fill(cluster.node("a"));
+            Backup backup = Backup.of(cluster.node("a")).onProgress(progress -> {
+                if (progress.done() == 1 && cluster.nodes().size() == 3) {
+                    cluster.kill("c");
+                }
+            });
+
+            assertThatThrownBy(() -> backup.patience(Duration.ZERO).writeTo(out))
+                    .isInstanceOf(UnavailableException.class);
+            assertThatThrownBy(() -> Restore.from(file).into(cluster.node("a"))).hasMessageContaining("cut short");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void writesThatWaitAsHints_areWaitedFor_orTheFileNamesATimeBeforeThem() throws IOException {
+        try (LocalCluster cluster =
+                cluster(3, "quorum.n", "1", "quorum.r", "1", "quorum.w", "1", "hints.rate", "32KiB")) {
+            Store<byte[]> store = store(cluster.node("a"), "files");
+            cluster.kill("c");
+            Map<String, Instant> acknowledged = new TreeMap<>();
+            for (int i = 0; i < 60; i++) {
+                store.put("key" + i, new byte[4_000], Context.none());
+                acknowledged.put("key" + i, Instant.now());
+            }
+            CompletableFuture<?> caughtUp = restart(cluster, "c");
+
+            Backup.Summary hurried =
+                    Backup.of(cluster.node("a")).patience(Duration.ofSeconds(1)).writeTo(file);
+            acknowledged
+                    .values()
+                    .removeIf(time -> !time.isBefore(hurried.completeBefore().orElseThrow()));
+            assertThat(keysInFile()).containsAll(acknowledged.keySet());
+
+            assertThat(Backup.of(cluster.node("a")).writeTo(file).keys()).isEqualTo(60);
+            caughtUp.join();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void writesThatOnlyOneOwnerHas_areSaved() throws IOException {
+        try (LocalCluster cluster = cluster(3, "hints.rate", "128KiB", "anti-entropy.interval", "off")) {
+            Store<byte[]> store = store(cluster.node("a"), "files");
+            cluster.kill("b");
+            cluster.kill("c");
+            for (int i = 0; i < 60; i++) {
+                store.put("key" + i, new byte[4_000], Context.none(), Option.w(1));
+            }
+            cluster.restart("b");
+            CompletableFuture<?> caughtUp = restart(cluster, "c");
+
+            assertThat(Backup.of(cluster.node("b")).fullSpeed().writeTo(file).keys())
+                    .isEqualTo(60);
+            caughtUp.join();
+        }
+    }
+
+    /** Returns as soon as all members answer, long before the node has what it has missed. */
+    private static CompletableFuture<?> restart(LocalCluster cluster, String id) {
+        CompletableFuture<?> caughtUp =
+                CompletableFuture.runAsync(() -> cluster.restart(id), task -> new Thread(task).start());
+        patiently("all members")
+                .until(() -> cluster.nodes().stream()
+                                .filter(node -> node.health().missing().isEmpty())
+                                .count()
+                        == 3);
+        return caughtUp;
+    }
+
+    private List<String> keysInFile() throws IOException {
+        List<String> keys = new ArrayList<>();
+        try (BackupReader reader = new BackupReader(file, false)) {
+            for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
+                keys.add(saved.key());
+            }
+        }
+        return keys;
+    }
+}

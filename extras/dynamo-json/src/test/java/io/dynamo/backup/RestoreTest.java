@@ -1,0 +1,258 @@
+package io.dynamo.backup;
+
+import static io.dynamo.backup.Contents.bytes;
+import static io.dynamo.backup.Contents.cluster;
+import static io.dynamo.backup.Contents.store;
+import static io.dynamo.backup.Restore.Effect.CREATED;
+import static io.dynamo.backup.Restore.Effect.DELETED;
+import static io.dynamo.backup.Restore.Effect.EQUAL;
+import static io.dynamo.backup.Restore.Effect.EXPIRED;
+import static io.dynamo.backup.Restore.Effect.KEPT;
+import static io.dynamo.backup.Restore.Effect.REPLACED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Store;
+import io.dynamo.api.StoreView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Restores a backup into the cluster that it came from, whose keys have changed since. */
+class RestoreTest {
+    private static final Map<String, Set<String>> SAVED =
+            Map.of("same", Set.of("1"), "changed", Set.of("1"), "deleted", Set.of("1", "2"));
+    private static final Map<String, Set<String>> CHANGED =
+            Map.of("same", Set.of("1"), "changed", Set.of("2"), "new", Set.of("1"));
+
+    private final LocalCluster cluster = cluster(1);
+    private final DynamoNode node = cluster.node("a");
+    private final Store<byte[]> carts = store(node, "carts");
+    private Path file;
+
+    @BeforeEach
+    void backUpAndChange(@TempDir Path directory) throws IOException {
+        SAVED.forEach((key, values) -> values.forEach(value -> carts.put(key, bytes(value), Context.none())));
+        store(node, "lww-other").put("key", bytes("1"));
+        file = directory.resolve("backup");
+        Backup.of(node).writeTo(file);
+        carts.put("changed", bytes("2"));
+        carts.put("new", bytes("1"));
+        carts.delete("deleted");
+        store(node, "lww-other").delete("key");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void byDefault_writesOnlyKeysWithoutAValue_andASecondRunNothing() throws IOException {
+        assertThat(Restore.from(file).into(node).keys()).isEqualTo(Map.of(CREATED, 2L, EQUAL, 1L, KEPT, 1L));
+        assertThat(Restore.from(file).into(node).keys()).isEqualTo(Map.of(EQUAL, 3L, KEPT, 1L));
+
+        assertThat(Contents.of(node, "carts")).containsAllEntriesOf(CHANGED).containsEntry("deleted", Set.of("1", "2"));
+    }
+
+    @Test
+    void oneKey_isOverwritten_andNothingElseIsTouched() throws IOException {
+        assertThat(Restore.from(file)
+                        .store("carts")
+                        .key("changed")
+                        .overwrite()
+                        .into(node)
+                        .keys())
+                .isEqualTo(Map.of(REPLACED, 1L));
+
+        assertThat(Contents.of(node, "carts"))
+                .isEqualTo(Map.of("same", Set.of("1"), "changed", Set.of("1"), "new", Set.of("1")));
+        assertThat(Contents.of(node, "lww-other")).isEmpty();
+    }
+
+    @Test
+    void anotherName_getsTheStore_andTheOriginalStays() throws IOException {
+        Restore.from(file).store("carts").as("monday").into(node);
+
+        assertThat(Contents.of(node, "monday")).isEqualTo(SAVED);
+        assertThat(Contents.of(node, "carts")).isEqualTo(CHANGED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void exact_alsoDeletesWhatTheFileLacks_howeverFewKeysFitIntoMemory(int hashesMax) throws IOException {
+        IntStream.range(0, 20).forEach(i -> carts.put("more" + i, bytes("1")));
+        store(node, "lww-other").put("new", bytes("1"));
+        Restore restore = Restore.from(file).store("carts").exact();
+        restore.hashesMax = hashesMax;
+
+        assertThat(restore.into(node).keys()).isEqualTo(Map.of(CREATED, 1L, REPLACED, 1L, DELETED, 21L, EQUAL, 1L));
+        assertThat(Contents.of(node, "carts")).isEqualTo(SAVED);
+        assertThat(Contents.of(node, "lww-other")).containsOnlyKeys("new");
+    }
+
+    @Test
+    void dryRun_counts_andNeitherWritesNorDefinesAStore() throws IOException {
+        assertThat(Restore.from(file).exact().dryRun().into(node).keys())
+                .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, DELETED, 1L, EQUAL, 1L));
+        assertThat(Restore.from(file)
+                        .store("carts")
+                        .as("monday")
+                        .dryRun()
+                        .into(node)
+                        .keys())
+                .isEqualTo(Map.of(CREATED, 3L));
+
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void interruptedBetweenTwoSiblings_isCompletedByTheNextRun() throws IOException {
+        carts.put("deleted", bytes("1"));
+
+        Restore.from(file).into(node);
+
+        assertThat(Contents.of(node, "carts")).containsEntry("deleted", Set.of("1", "2"));
+    }
+
+    @Test
+    void fileCutAtAnyByte_writesNothing() throws IOException {
+        for (byte[] whole : List.of(Files.readAllBytes(file), bytes(unzipped().strip()))) {
+            for (int length = 0; length < whole.length; length++) {
+                Files.write(file, Arrays.copyOf(whole, length));
+                assertThatIOException()
+                        .as("%d bytes", length)
+                        .isThrownBy(() -> Restore.from(file).into(node));
+            }
+        }
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void anyByteOfTheContentDamaged_writesNothing() throws IOException {
+        byte[] whole = Files.readAllBytes(file);
+        int gzipHeaderBytes = 10;
+        for (int at = gzipHeaderBytes; at < whole.length; at++) {
+            byte[] damaged = whole.clone();
+            damaged[at] ^= (byte) 0xff;
+            Files.write(file, damaged);
+            assertThatIOException()
+                    .as("byte %d", at)
+                    .isThrownBy(() -> Restore.from(file).into(node));
+        }
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void editedFile_isRestoredOnlyAsHandMade() throws IOException {
+        Files.writeString(file, unzipped().replace("deleted", "renamed"));
+
+        assertThatIOException()
+                .isThrownBy(() -> Restore.from(file).into(node))
+                .withMessageEndingWith("line 6: the file was changed: its checksum is wrong");
+        assertNothingWasWritten();
+        assertThat(Restore.from(file).handMade().into(node).completeBefore()).isEmpty();
+        assertThat(Contents.of(node, "carts")).containsKey("renamed");
+    }
+
+    @Test
+    void newerFormat_isRefusedByName() throws IOException {
+        Files.writeString(file, unzipped().replace("\"version\":1", "\"version\":2"));
+
+        assertThatIOException()
+                .isThrownBy(() -> Restore.from(file).into(node))
+                .withMessageContaining("format version 2; this release reads version 1");
+    }
+
+    @Test
+    void handMadeLines_areImported_withoutExpiredValues() throws IOException {
+        Files.writeString(file, """
+                {"store":"notes","key":"a","values":[{"text":"1"},{"text":"2","expires":"2001-01-01T00:00:00Z"}]}
+
+                {"store":"notes","key":"b","values":[{"base64":"Mg==","expires":"2001-01-01T00:00:00Z"}]}
+                {"store":"notes","key":"c","values":[{"text":"first"}]}
+                {"store":"notes","key":"c","values":[{"text":"last"}]}
+                """);
+
+        assertThat(Restore.from(file).handMade().overwrite().into(node).keys())
+                .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, EXPIRED, 1L));
+        assertThat(Contents.of(node, "notes")).isEqualTo(Map.of("a", Set.of("1"), "c", Set.of("last")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"store":"carts","key":"x","value":"1"}                                  | field value; allowed: store, key, values
+            {"store":"carts","key":7,"values":[{"text":"1"}]}                        | key must be a string
+            {"store":"carts","key":"x","values":[]}                                  | values must be a list of at least one
+            {"store":"carts","key":"x","values":[{"text":"1","expires":"tomorrow"}]} | tomorrow
+            {"store":"my carts","key":"x","values":[{"text":"1"}]}                   | my carts
+            carts,x,1                                                                | not JSON
+            """)
+    void badHandMadeLine_isNamed_andNothingIsWritten(String line, String problem) throws IOException {
+        Files.writeString(file, "{\"store\":\"carts\",\"key\":\"good\",\"values\":[{\"text\":\"1\"}]}\n" + line);
+
+        assertThatIOException()
+                .isThrownBy(() -> Restore.from(file).handMade().into(node))
+                .withMessageContainingAll("line 2", problem);
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void whatTheFileLacks_orSiblingsIntoLww_isRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Restore.from(file).store("cats").into(node))
+                .withMessage("store = cats; the backup has: [carts, lww-other]");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Restore.from(file).store("carts").key("new").into(node))
+                .withMessageContaining("no such key");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Restore.from(file).key("same").into(node));
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> Restore.from(file).store("carts").as("lww-other").into(node))
+                .withMessageContaining("would lose siblings");
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void valueThatTheClusterRefuses_stopsTheRestoreWithKeyAndCause() throws IOException {
+        carts.put("long", bytes("12"));
+        Backup.of(node).writeTo(file);
+
+        try (LocalCluster small = cluster(1, "limits.value", "1B")) {
+            assertThatThrownBy(() -> Restore.from(file).into(small.node("a")))
+                    .hasMessageContainingAll("carts/long", "limits.value");
+        }
+    }
+
+    private String unzipped() throws IOException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void assertNothingWasWritten() {
+        assertThat(node.admin().stores()).extracting(StoreView::name).containsExactly("carts", "lww-other");
+        assertThat(Contents.of(node, "carts")).isEqualTo(CHANGED);
+    }
+}

@@ -1,0 +1,94 @@
+package io.dynamo.server;
+
+import io.dynamo.backup.Backup;
+import io.dynamo.client.DynamoClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Writes a {@link Backup} to standard output or to a file. */
+@Command(
+        name = "backup",
+        description = {
+            "Writes all stores of the running cluster to one gzipped JSON Lines file.",
+            "The file has every write that was acknowledged before the time that it names."
+        },
+        footer = {
+            "%nExamples:",
+            "  dynamo backup > shop.jsonl.gz",
+            "  dynamo backup --store carts --output carts.jsonl.gz"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class BackupCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec;
+
+    @ParentCommand
+    private DynamoCommand dynamo;
+
+    @Option(
+            names = "--output",
+            paramLabel = "FILE",
+            description = "Writes to this file, and replaces an old one only when the backup is whole.")
+    private @Nullable Path output;
+
+    @Option(names = "--store", paramLabel = "STORE", description = "Saves only this store; may be repeated.")
+    private List<String> stores = new ArrayList<>();
+
+    @Option(names = "--degraded", description = "Goes on without members that are down; may miss recent writes.")
+    private boolean mayDegrade;
+
+    @Option(names = "--full-speed", description = "Does not rest; other requests get slower.")
+    private boolean isFullSpeed;
+
+    @Override
+    public Integer call() throws IOException {
+        if (output == null && ProgressBar.isTerminal("/dev/stdout")) {
+            throw new ParameterException(
+                    spec.commandLine(), "A backup is not for a terminal: add > FILE or --output FILE");
+        }
+        PrintWriter err = dynamo.err();
+        Backup.Summary saved;
+        try (DynamoClient client = dynamo.connect();
+                ProgressBar bar = new ProgressBar(err)) {
+            Backup backup = Backup.of(client).onProgress(bar);
+            stores.forEach(backup::store);
+            if (mayDegrade) {
+                backup.degraded();
+            }
+            if (isFullSpeed) {
+                backup.fullSpeed();
+            }
+
+            saved = output == null ? backup.writeTo(dynamo.output) : backup.writeTo(output);
+        }
+        err.printf(
+                Locale.ROOT,
+                "Saved %,d keys of %s. %s%n",
+                saved.keys(),
+                saved.stores(),
+                promise(saved.completeBefore()));
+        return ExitCode.OK;
+    }
+
+    static String promise(Optional<Instant> completeBefore) {
+        return completeBefore
+                .map(time -> "The file has every write that was acknowledged before " + time + ".")
+                .orElse("The file is degraded or hand-made: it may lack acknowledged writes.");
+    }
+}

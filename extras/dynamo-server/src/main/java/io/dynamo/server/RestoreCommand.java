@@ -1,0 +1,121 @@
+package io.dynamo.server;
+
+import io.dynamo.backup.Restore;
+import io.dynamo.client.DynamoClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Runs a {@link Restore}, and prints how many keys had which effect. */
+@Command(
+        name = "restore",
+        description = {
+            "Checks a backup, and writes its keys that have no value in the cluster.",
+            "Keys that were deleted since come back. If it is interrupted, run it again."
+        },
+        footer = {
+            "%nExamples:",
+            "  dynamo restore shop.jsonl.gz",
+            "  dynamo restore shop.jsonl.gz --store carts --key alice --overwrite",
+            "  dynamo restore shop.jsonl.gz --store carts --exact --dry-run",
+            "  dynamo restore shop.jsonl.gz --store carts --into carts-monday"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class RestoreCommand implements Callable<Integer> {
+
+    @ParentCommand
+    private DynamoCommand dynamo;
+
+    @Parameters(paramLabel = "FILE", description = "The backup; - for standard input.")
+    private Path file;
+
+    @Option(names = "--store", paramLabel = "STORE", description = "Restores only this store.")
+    private @Nullable String store;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Restores only this key of the store.")
+    private @Nullable String key;
+
+    @Option(names = "--into", paramLabel = "STORE", description = "Writes the store under this name.")
+    private @Nullable String into;
+
+    @Option(names = "--overwrite", description = "Also replaces keys that have another value.")
+    private boolean mayOverwrite;
+
+    @Option(names = "--exact", description = "Overwrites, and deletes the keys that the backup lacks.")
+    private boolean isExact;
+
+    @Option(names = "--dry-run", description = "Only checks the file, and counts what would change.")
+    private boolean isDryRun;
+
+    @Option(names = "--hand-made", description = "Accepts lines without header, trailer and checksum.")
+    private boolean isHandMade;
+
+    @Option(names = "--full-speed", description = "Does not rest; other requests get slower.")
+    private boolean isFullSpeed;
+
+    @Override
+    public Integer call() throws IOException {
+        boolean isStandardInput = file.toString().equals("-");
+        if (!isStandardInput && (Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file))) {
+            return restore(file);
+        }
+        // A pipe can be read only once, and the file is checked before it is restored.
+        Path copy = Files.createTempFile("dynamo-input", "");
+        copy.toFile().deleteOnExit();
+        try (InputStream in = isStandardInput ? dynamo.input : Files.newInputStream(file);
+                OutputStream out = Files.newOutputStream(copy)) {
+            in.transferTo(out);
+        }
+        return restore(copy);
+    }
+
+    private int restore(Path from) throws IOException {
+        Restore restore = Restore.from(from);
+        Optional.ofNullable(store).ifPresent(restore::store);
+        Optional.ofNullable(key).ifPresent(restore::key);
+        Optional.ofNullable(into).ifPresent(restore::as);
+        when(mayOverwrite, restore::overwrite);
+        when(isExact, restore::exact);
+        when(isDryRun, restore::dryRun);
+        when(isHandMade, restore::handMade);
+        when(isFullSpeed, restore::fullSpeed);
+        PrintWriter err = dynamo.err();
+        Restore.Summary done;
+        try (DynamoClient client = dynamo.connect();
+                ProgressBar bar = new ProgressBar(err)) {
+            done = restore.onProgress(bar).into(client);
+        }
+        for (Restore.Effect effect : Restore.Effect.values()) {
+            dynamo.out()
+                    .printf(
+                            Locale.ROOT,
+                            "%-8s %d%n",
+                            effect.name().toLowerCase(Locale.ROOT),
+                            done.keys().getOrDefault(effect, 0L));
+        }
+        err.println(
+                (isDryRun ? "A dry run: nothing was changed. " : "") + BackupCommand.promise(done.completeBefore()));
+        if (done.keys().containsKey(Restore.Effect.KEPT)) {
+            err.println("Kept keys have another value than in the file; --overwrite replaces it.");
+        }
+        return ExitCode.OK;
+    }
+
+    private static void when(boolean isGiven, Runnable option) {
+        if (isGiven) {
+            option.run();
+        }
+    }
+}

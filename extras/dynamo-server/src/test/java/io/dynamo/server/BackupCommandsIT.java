@@ -1,0 +1,52 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.backup.Progress;
+import io.dynamo.server.CommandLineCluster.Run;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the options and the output of {@code backup} and {@code restore}. */
+class BackupCommandsIT {
+
+    @Test
+    void backupToStandardOutput_isRestoredWithEachOption(@TempDir Path directory) throws IOException {
+        try (CommandLineCluster cluster = CommandLineCluster.open(1, DynamoConfig.empty())) {
+            List.of("put notes a 1", "put notes b 1", "put other a 1").forEach(cluster::run);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            assertThat(cluster.run("backup --store notes", bytes).err())
+                    .contains("Saved 2 keys of [notes]", "acknowledged before 2");
+            String restore = "restore " + Files.write(directory.resolve("backup"), bytes.toByteArray());
+            List.of("put notes a 2", "delete notes b", "put notes c 1").forEach(cluster::run);
+
+            assertThat(cluster.run(restore + " --exact --dry-run").out())
+                    .containsPattern("created +1\\s+replaced +1\\s+deleted +1");
+            assertThat(cluster.run(restore).err()).contains("--overwrite replaces it");
+            assertThat(cluster.run(restore + " --store notes --into old").out()).containsPattern("created +2");
+            assertThat(cluster.run(restore + " --store notes --key a --overwrite")
+                            .out())
+                    .containsPattern("replaced +1.*(?s).*equal +0");
+
+            byte[] cut = Arrays.copyOf(bytes.toByteArray(), bytes.size() - 1);
+            Run refused = CommandLineCluster.dynamo(
+                    "restore - --connect " + cluster.seed(), cut, new ByteArrayOutputStream());
+            assertThat(refused.exitCode()).isEqualTo(1);
+            assertThat(refused.err()).contains("the file is cut short");
+        }
+    }
+
+    @Test
+    void progress_isABarIfTheTotalIsKnown() {
+        assertThat(ProgressBar.text(new Progress("restoring", 1_500, 6_000)))
+                .isEqualTo("[#####...............] 25% 1,500 keys, restoring");
+        assertThat(ProgressBar.text(new Progress("checking the file", 7, 0))).isEqualTo("7 keys, checking the file");
+    }
+}
