@@ -53,6 +53,7 @@
     <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in CONTRIBUTING.md. -->
     <errorprone.off>-Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF</errorprone.off>
     <forbidden.output.skip>false</forbidden.output.skip>
+    <forbidden.jdk>jdk-non-portable</forbidden.jdk>
     <forbidden.dir>${maven.multiModuleProjectDirectory}/.ci/forbidden</forbidden.dir>
     <test.heap>1g</test.heap>
     <!-- Most tests end before the optimizing compiler pays off. Long simulations take twice as long without it. -->
@@ -594,7 +595,7 @@
               <bundledSignatures>
                 <bundledSignature>jdk-unsafe</bundledSignature>
                 <bundledSignature>jdk-deprecated</bundledSignature>
-                <bundledSignature>jdk-non-portable</bundledSignature>
+                <bundledSignature>${forbidden.jdk}</bundledSignature>
               </bundledSignatures>
               <signaturesFiles>
                 <!-- Where it says the same as a bundled list, its message is the one shown. -->

@@ -17,6 +17,8 @@
   <properties>
     <!-- A program may print. -->
     <forbidden.output.skip>true</forbidden.output.skip>
+    <!-- It uses the HTTP server of the JDK, which is public but no part of Java SE. -->
+    <forbidden.jdk>jdk-internal</forbidden.jdk>
   </properties>
 
   <dependencies>
@@ -41,6 +43,10 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
@@ -53,6 +59,12 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

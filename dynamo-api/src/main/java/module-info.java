@@ -11,6 +11,7 @@ module io.dynamo.api {
             io.dynamo.core,
             io.dynamo.dashboard,
             io.dynamo.json,
+            io.dynamo.spring,
             io.dynamo.transport.grpc;
 
     uses io.dynamo.api.NodeProvider;

@@ -38,16 +38,16 @@ abstract class CoordinatedRequest extends PendingRequest {
     }
 
     /** Records a successful read and its sibling count. */
-    final void read(int versions) {
+    final void read(StoredKey key, int versions) {
         long nanos = elapsedNanos();
-        home.stats().read(versions, nanos);
+        home.stats().read(key.store(), versions, nanos);
         quorumReached(nanos);
     }
 
     /** Records an acknowledged write. */
-    final void written() {
+    final void written(StoredKey key) {
         long nanos = elapsedNanos();
-        home.stats().written(nanos);
+        home.stats().written(key.store(), nanos);
         quorumReached(nanos);
     }
 
@@ -81,8 +81,8 @@ abstract class CoordinatedRequest extends PendingRequest {
     }
 
     /** Records why the request failed. */
-    final void failed(Throwable failure) {
-        home.stats().failed();
+    final void failed(StoredKey key, Throwable failure) {
+        home.stats().failed(key.store());
         if (recorder != null) {
             recorder.failed(String.valueOf(failure.getMessage()));
         }

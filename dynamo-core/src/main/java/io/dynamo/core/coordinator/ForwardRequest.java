@@ -276,7 +276,7 @@ final class ForwardRequest extends CoordinatedRequest {
             recorder.coordinatedBy(from.id(), elapsedNanos(), answer.answers());
         }
         if (!isCoordinatedHere()) {
-            written();
+            written(key);
         }
         finish();
         result.complete(
@@ -364,7 +364,7 @@ final class ForwardRequest extends CoordinatedRequest {
     private void end(DynamoException failure) {
         if (!isEnded) {
             if (!isCoordinatedHere()) {
-                failed(failure);
+                failed(key, failure);
             }
             finish();
             result.completeExceptionally(failure);

@@ -227,7 +227,7 @@ final class ReadRequest extends QuorumRequest {
     @Override
     void succeed() {
         if (repeated == null) {
-            read(merged.versions().size());
+            read(key, merged.versions().size());
         } else {
             // No caller asked for this read, but the background throttle uses its latency too.
             home.stats().latencyHistogram().add(elapsedNanos());
@@ -260,7 +260,7 @@ final class ReadRequest extends QuorumRequest {
         String operation = "get " + key + (session.isKeptBy(merged) ? "" : " with all writes of its session");
         QuorumException failure = Shortfall.failure(this, operation, Outcome.NOT_APPLIED, null);
         if (repeated == null) {
-            failed(failure);
+            failed(key, failure);
         }
         result.completeExceptionally(failure);
     }

@@ -379,7 +379,7 @@ final class WriteRequest extends QuorumRequest {
         if (minted == null) {
             throw new IllegalStateException("a write cannot be acknowledged before it is minted");
         }
-        written();
+        written(key);
         result.complete(new CoordinatedWrite(minted, timestamp(), home.self().id(), answers(), trace()));
     }
 
@@ -393,7 +393,7 @@ final class WriteRequest extends QuorumRequest {
             remember(command.id());
         }
         QuorumException failure = failure(dot == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
-        failed(failure);
+        failed(key, failure);
         result.completeExceptionally(failure);
     }
 
@@ -421,7 +421,7 @@ final class WriteRequest extends QuorumRequest {
                 + " can be reached";
         QuorumException failure =
                 new QuorumException(operation, Outcome.NOT_APPLIED, needed, 0, unreachable, command.id());
-        failed(failure);
+        failed(key, failure);
         emitDone(command.operation(), key, command.id());
         result.completeExceptionally(failure);
     }

@@ -1,18 +1,20 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.RecoveryProgress;
-import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats.Figures;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -20,6 +22,8 @@ import java.util.function.ToDoubleFunction;
  * the tag {@code node}. The figures of the storage engine are gauges named {@code dynamo.storage.…}.
  */
 public final class NodeMetrics implements MeterBinder {
+
+    private static final long MEMBERS_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EmbeddedNode node;
 
@@ -38,204 +42,180 @@ public final class NodeMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Tags tags = Tags.of("node", node.id());
-        timer(registry, "dynamo.reads", "reads answered", tags, Figures::reads, Figures::readNanos);
-        timer(registry, "dynamo.writes", "writes acknowledged", tags, Figures::writes, Figures::writeNanos);
-        counter(registry, "dynamo.requests.failed", "requests that failed", tags, Figures::failures);
-        counter(registry, "dynamo.requests.shed", "requests refused at a limit", tags, Figures::shed);
-        counter(registry, "dynamo.frames.dropped", "frames dropped because a lane was full", tags, Figures::dropped);
-        counter(registry, "dynamo.frames.too-old", "requests older than message.lifetime", tags, Figures::tooOld);
-        counter(registry, "dynamo.siblings", "reads that found several versions", tags, Figures::siblings);
-        counter(registry, "dynamo.read.repairs", "stale replicas repaired after a read", tags, Figures::repairs);
-        counter(
-                registry,
-                "dynamo.clock.truncations",
-                "writes that truncated the version vector of their record",
-                tags,
-                Figures::truncations);
-        buffer(registry, tags);
-        hints(registry, tags);
-        repair(registry, tags);
-        purge(registry, tags);
-        gauge(
-                registry,
-                "dynamo.members.missing",
-                tags,
-                one -> one.health().missing().size());
-        gauge(registry, "dynamo.members.suspected", tags, one -> suspected(one.view()));
-        counter(
-                registry,
-                "dynamo.members.suspicions",
-                "times a member was suspected because it did not answer",
-                tags,
-                Figures::suspicions);
-        gauge(registry, "dynamo.ready", tags, one -> one.health().ready() ? 1 : 0);
-        gauge(registry, "dynamo.serving", tags, one -> one.health().serving() ? 1 : 0);
-        for (String name : node.storageFigures().keySet()) {
-            gauge(
-                    registry,
-                    "dynamo.storage." + name,
-                    tags,
-                    one -> one.storageFigures().getOrDefault(name, 0L));
-        }
+        Meters meters = new Meters(registry);
+        node.core().observe(new StoreMeters(registry, meters.tags));
+        health(meters);
+        requests(meters);
+        hints(meters);
+        repair(meters);
+        storage(meters);
     }
 
-    private static long suspected(ClusterView view) {
-        return view.members().stream()
+    private void health(Meters meters) {
+        meters.flag(
+                "dynamo.live",
+                "1 if storage and transport work",
+                () -> node.health().live());
+        meters.flag(
+                "dynamo.serving",
+                "1 if the node can serve requests",
+                () -> node.health().serving());
+        meters.flag(
+                "dynamo.ready",
+                "1 if the next node may be stopped",
+                () -> node.health().ready());
+        meters.gauge(
+                "dynamo.members.missing",
+                "members without a link",
+                () -> node.health().missing().size());
+        meters.gauge("dynamo.members.suspected", "members that are linked and do not answer", this::suspected);
+        meters.counter("dynamo.members.suspicions", "times a member was suspected", Figures::suspicions);
+    }
+
+    private long suspected() {
+        return node.view().members().stream()
                 .filter(member -> member.state() == State.SUSPECTED || member.state() == State.PROBING)
                 .count();
     }
 
-    private void buffer(MeterRegistry registry, Tags tags) {
-        gauge(
-                registry,
-                "dynamo.buffer.waiting",
-                tags,
-                one -> one.figures().buffer().waiting());
-        counter(
-                registry,
-                "dynamo.buffer.lost",
-                "acknowledged writes that were lost because a later commit failed",
-                tags,
-                figures -> figures.buffer().lost());
+    private void requests(Meters meters) {
+        meters.counter("dynamo.requests.shed", "requests refused at a limit", Figures::shed);
+        meters.counter("dynamo.frames.dropped", "frames dropped because a lane was full", Figures::dropped);
+        meters.counter("dynamo.frames.too-old", "requests older than message.lifetime", Figures::tooOld);
+        meters.counter("dynamo.siblings", "reads that found several versions", Figures::siblings);
+        meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Figures::repairs);
+        meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Figures::truncations);
     }
 
-    private void repair(MeterRegistry registry, Tags tags) {
-        counter(
-                registry,
+    private void hints(Meters meters) {
+        meters.counter("dynamo.hints.handed-over", "records delivered by hinted handoff", Figures::handedOver);
+        meters.counter(
+                "dynamo.hints.refused",
+                "hints refused at hints.bytes",
+                () -> node.hints().refused());
+        meters.gauge(
+                "dynamo.hints.stored", "hints on this node", () -> node.hints().count());
+        meters.gauge(
+                "dynamo.hints.bytes", "size of the hints", () -> node.hints().bytes());
+        meters.gauge(
+                "dynamo.hints.damaged", "unreadable hints", () -> node.hints().damaged());
+        meters.byTarget(
+                "dynamo.hints.waiting",
+                "hints for a member",
+                id -> node.hints().waitingFor(id).count());
+        meters.byTarget("dynamo.hints.oldest-seconds", "age of the oldest hint for a member", id -> {
+            long since = node.hints().waitingFor(id).oldestMillis();
+            return since == 0 ? 0 : Math.max(0, node.runtime().wallMillis() - since) / 1_000.0;
+        });
+        meters.byTarget(
+                "dynamo.missed-writes.waiting",
+                "keys that an owner has missed",
+                id -> node.hints().missedBy(id));
+        meters.gauge(
+                "dynamo.missed-writes.bytes",
+                "memory of missed writes",
+                () -> node.hints().missedWrites().bytes());
+        meters.counter(
+                "dynamo.missed-writes.dropped",
+                "missed writes that were not recorded because there was no room",
+                () -> node.hints().missedWrites().dropped());
+    }
+
+    private void repair(Meters meters) {
+        meters.counter(
                 "dynamo.anti-entropy.passes",
                 "Merkle-tree comparisons of a partition with another owner",
-                tags,
                 figures -> figures.exchanges().count());
-        counter(
-                registry,
+        meters.counter(
                 "dynamo.anti-entropy.given-up",
                 "comparisons that ended because the other owner did not answer",
-                tags,
                 figures -> figures.exchanges().givenUp());
-        counter(
-                registry,
+        meters.counter(
                 "dynamo.anti-entropy.hashes",
                 "digests sent in comparisons",
-                tags,
                 figures -> figures.exchanges().hashes());
-        counter(
-                registry,
+        meters.counter(
                 "dynamo.anti-entropy.repaired",
                 "records repaired by comparisons",
-                tags,
                 figures -> figures.exchanges().repaired());
-        counter(
-                registry,
+        meters.counter(
                 "dynamo.recovery.lost",
                 "partitions of which every owner had lost its data, or was removed by force",
-                tags,
                 figures -> figures.exchanges().lost());
-        gauge(
-                registry,
-                "dynamo.background.share",
-                tags,
-                one -> one.backgroundWork().rateFraction());
-        gauge(
-                registry,
+        meters.gauge(
                 "dynamo.recovery.partitions",
-                tags,
-                one -> one.view().recovery().map(RecoveryProgress::partitions).orElse(0));
+                "partitions that this node has yet to copy",
+                () -> node.view().recovery().map(RecoveryProgress::partitions).orElse(0));
+        meters.gauge(
+                "dynamo.background.share",
+                "share of its rates that background work gets",
+                () -> node.backgroundWork().rateFraction());
     }
 
-    private void purge(MeterRegistry registry, Tags tags) {
-        counter(
-                registry,
-                "dynamo.tombstones.purged",
-                "deleted records whose tombstones were purged",
-                tags,
-                Figures::purged);
-        counter(
-                registry,
-                "dynamo.tombstones.forgotten",
-                "records whose version vector was pruned of entries of ended incarnations",
-                tags,
-                Figures::forgotten);
-        for (String member : node.members()) {
-            gauge(
-                    registry,
-                    "dynamo.tombstones.blocked",
-                    tags.and("target", member),
-                    one -> one.purgeBlocked().getOrDefault(member, 0));
+    private void storage(Meters meters) {
+        meters.counter("dynamo.tombstones.purged", "deleted records whose tombstones were purged", Figures::purged);
+        meters.counter("dynamo.tombstones.forgotten", "records whose version vector was pruned", Figures::forgotten);
+        meters.byTarget(
+                "dynamo.tombstones.blocked",
+                "partitions in which a member blocks purging",
+                id -> node.purgeBlocked().getOrDefault(id, 0));
+        meters.gauge(
+                "dynamo.buffer.waiting",
+                "acknowledged writes that are not in the engine yet",
+                () -> node.figures().buffer().waiting());
+        meters.counter(
+                "dynamo.buffer.lost",
+                "acknowledged writes that were lost because a later commit failed",
+                figures -> figures.buffer().lost());
+        meters.flag("dynamo.storage.damaged", "1 if the storage is damaged", node.core()::isDamaged);
+        for (String name : node.storageFigures().keySet()) {
+            meters.gauge(
+                    "dynamo.storage." + name,
+                    "a figure of the storage engine",
+                    () -> node.storageFigures().getOrDefault(name, 0L));
         }
     }
 
-    private void hints(MeterRegistry registry, Tags tags) {
-        counter(registry, "dynamo.hints.handed-over", "records delivered by hinted handoff", tags, Figures::handedOver);
-        FunctionCounter.builder("dynamo.hints.refused", node, one -> one.hints().refused())
-                .description("hints refused because hints.bytes was reached")
-                .tags(tags)
-                .register(registry);
-        FunctionCounter.builder(
-                        "dynamo.missed-writes.dropped",
-                        node,
-                        one -> one.hints().missedWrites().dropped())
-                .description("missed writes that were not recorded because there was no room")
-                .tags(tags)
-                .register(registry);
-        gauge(
-                registry,
-                "dynamo.missed-writes.bytes",
-                tags,
-                one -> one.hints().missedWrites().bytes());
-        gauge(registry, "dynamo.hints.count", tags, one -> one.hints().count());
-        gauge(registry, "dynamo.hints.bytes", tags, one -> one.hints().bytes());
-        gauge(registry, "dynamo.hints.damaged", tags, one -> one.hints().damaged());
-        for (String member : node.members()) {
-            Tags target = tags.and("target", member);
-            gauge(
-                    registry,
-                    "dynamo.hints.waiting",
-                    target,
-                    one -> waiting(one, member).count());
-            gauge(registry, "dynamo.hints.oldest-seconds", target, one -> {
-                long since = waiting(one, member).oldestMillis();
-                return since == 0 ? 0 : Math.max(0, one.runtime().wallMillis() - since) / 1_000.0;
-            });
-            gauge(
-                    registry,
-                    "dynamo.missed-writes.waiting",
-                    target,
-                    one -> one.hints().missedBy(member));
+    /** Registers meters of the node in one registry. */
+    private final class Meters {
+        private final MeterRegistry registry;
+        private final Tags tags = Tags.of("node", node.id());
+
+        Meters(MeterRegistry registry) {
+            this.registry = registry;
         }
-    }
 
-    private static HintQuota.Waiting waiting(EmbeddedNode node, String member) {
-        return node.hints().waitingFor(member);
-    }
+        void counter(String name, String description, ToDoubleFunction<Figures> count) {
+            counter(name, description, () -> count.applyAsDouble(node.figures()));
+        }
 
-    private void timer(
-            MeterRegistry registry,
-            String name,
-            String description,
-            Tags tags,
-            ToDoubleFunction<Figures> count,
-            ToDoubleFunction<Figures> nanos) {
-        FunctionTimer.builder(
-                        name,
-                        node,
-                        one -> (long) count.applyAsDouble(one.figures()),
-                        one -> nanos.applyAsDouble(one.figures()),
-                        TimeUnit.NANOSECONDS)
-                .description(description)
-                .tags(tags)
-                .register(registry);
-    }
+        void counter(String name, String description, DoubleSupplier count) {
+            // Micrometer holds the object weakly, and the function strongly.
+            FunctionCounter.builder(name, node, same -> count.getAsDouble())
+                    .description(description)
+                    .tags(tags)
+                    .register(registry);
+        }
 
-    private void counter(
-            MeterRegistry registry, String name, String description, Tags tags, ToDoubleFunction<Figures> count) {
-        FunctionCounter.builder(name, node, one -> count.applyAsDouble(one.figures()))
-                .description(description)
-                .tags(tags)
-                .register(registry);
-    }
+        void gauge(String name, String description, Supplier<Number> value) {
+            Gauge.builder(name, value).description(description).tags(tags).register(registry);
+        }
 
-    private void gauge(MeterRegistry registry, String name, Tags tags, ToDoubleFunction<EmbeddedNode> value) {
-        Gauge.builder(name, node, value).tags(tags).register(registry);
+        void flag(String name, String description, BooleanSupplier isTrue) {
+            gauge(name, description, () -> isTrue.getAsBoolean() ? 1 : 0);
+        }
+
+        void byTarget(String name, String description, ToDoubleFunction<String> value) {
+            followMembers(
+                    MultiGauge.builder(name).description(description).tags(tags).register(registry), value);
+        }
+
+        /** Keeps one row for each other member. The runtime cancels this when the node is closed. */
+        private void followMembers(MultiGauge gauge, ToDoubleFunction<String> value) {
+            gauge.register(node.members().stream()
+                    .map(id -> Row.of(Tags.of("target", id), id, value))
+                    .toList());
+            node.runtime().schedule(MEMBERS_CHECK_NANOS, () -> followMembers(gauge, value));
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.api.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +18,7 @@ public final class NodeStats {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStats.class);
 
     private final LongAdder reads = new LongAdder();
-    private final LongAdder readNanos = new LongAdder();
     private final LongAdder writes = new LongAdder();
-    private final LongAdder writeNanos = new LongAdder();
     private final LongAdder failures = new LongAdder();
     private final LongAdder siblings = new LongAdder();
     private final LongAdder repairs = new LongAdder();
@@ -38,6 +37,7 @@ public final class NodeStats {
     private final LongAdder suspicions = new LongAdder();
     private final LatencyHistogram latencyHistogram = new LatencyHistogram();
     private final WriteBuffer buffer = new WriteBuffer();
+    private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
 
     public NodeStats() {}
 
@@ -53,18 +53,27 @@ public final class NodeStats {
         });
     }
 
-    public void read(int versions, long nanos) {
+    /** Reports each further request to an observer. */
+    public void observe(RequestObserver observer) {
+        observers.add(observer);
+    }
+
+    public void read(String store, int versions, long nanos) {
+        for (RequestObserver observer : observers) {
+            observer.read(store, nanos);
+        }
         reads.increment();
-        readNanos.add(nanos);
         latencyHistogram.add(nanos);
         if (versions > 1) {
             siblings.increment();
         }
     }
 
-    public void written(long nanos) {
+    public void written(String store, long nanos) {
+        for (RequestObserver observer : observers) {
+            observer.written(store, nanos);
+        }
         writes.increment();
-        writeNanos.add(nanos);
         latencyHistogram.add(nanos);
     }
 
@@ -73,7 +82,10 @@ public final class NodeStats {
         return latencyHistogram;
     }
 
-    public void failed() {
+    public void failed(String store) {
+        for (RequestObserver observer : observers) {
+            observer.failed(store);
+        }
         failures.increment();
     }
 
@@ -155,9 +167,7 @@ public final class NodeStats {
     public Figures figures() {
         return new Figures(
                 reads.sum(),
-                readNanos.sum(),
                 writes.sum(),
-                writeNanos.sum(),
                 failures.sum(),
                 siblings.sum(),
                 repairs.sum(),
@@ -182,9 +192,7 @@ public final class NodeStats {
      * Counters since the node started.
      *
      * @param reads successful reads
-     * @param readNanos their total time
      * @param writes acknowledged writes
-     * @param writeNanos their total time
      * @param siblings reads that found several versions
      * @param repairs replicas updated by read repair
      * @param shed requests rejected because of a limit
@@ -200,9 +208,7 @@ public final class NodeStats {
      */
     public record Figures(
             long reads,
-            long readNanos,
             long writes,
-            long writeNanos,
             long failures,
             long siblings,
             long repairs,

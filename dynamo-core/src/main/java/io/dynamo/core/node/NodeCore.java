@@ -26,6 +26,7 @@ import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
+import io.dynamo.core.metrics.RequestObserver;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
@@ -461,6 +462,16 @@ public final class NodeCore {
     /** Returns the counters of this node since its start. */
     public NodeStats.Figures figures() {
         return services.stats().figures();
+    }
+
+    /** Reports each further request that this node coordinates. */
+    public void observe(RequestObserver observer) {
+        services.stats().observe(observer);
+    }
+
+    /** Returns whether the storage has damage that is not repaired yet. */
+    public boolean isDamaged() {
+        return !damage.problem().isEmpty();
     }
 
     /** Returns the current number of hints and missed writes, by target. */

@@ -158,6 +158,16 @@ final class ReferenceText {
             - Opening a node reports all unknown keys, wrong values and impossible combinations at once, with file and line.
             - Settings of a storage engine or transport that is not selected are ignored.
             - No file is read from the class path. System properties override the file, but only after `withSystemProperties()`.
+
+            ## Variables
+
+            The library reads no environment variables. The command `dynamo` does: they override its file, and `-Ddynamo.…` overrides them.
+
+            - Write the name in capitals, with `_` for each dot and hyphen: `DYNAMO_CLUSTER_READY_TIMEOUT=1m`, `DYNAMO_CLIENT_TLS_CERT=cert.pem`.
+            - A list has commas, and replaces the whole list of the file: `DYNAMO_CLUSTER_SEEDS=a:7101,b:7101`.
+            - A name of your own is read in lower case, with `__` for a hyphen: `DYNAMO_STORES_USER__SESSIONS_N` is `stores.user-sessions.n`.
+              A name with capitals or underscores needs `-D` or a file.
+            - Any other `DYNAMO_…` is an error, except those that Kubernetes sets for a Service, such as `DYNAMO_SERVICE_HOST`.
             """);
         SECTIONS.forEach((section, purpose) -> {
             text.append("\n## ").append(section).append("\n\n").append(purpose).append("\n\n");

@@ -13,13 +13,13 @@ import io.dynamo.client.DynamoClient;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,9 +73,8 @@ final class DynamoCommand extends ChangeCommands {
             names = "--connect",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT",
-            defaultValue = "127.0.0.1:7101",
-            description = "The address of any member. Default: ${DEFAULT-VALUE}.")
-    private String seed;
+            description = "The address of any member. Default: client.seeds, or else 127.0.0.1:7101.")
+    private @Nullable String seed;
 
     @Option(
             names = {"-h", "--help"},
@@ -173,7 +172,7 @@ final class DynamoCommand extends ChangeCommands {
         out().println("  dynamo.node.id = " + join.node());
         out().println("  dynamo.node.weight = " + join.weight());
         out().println("  dynamo.node.zone = \"" + join.zone() + "\"");
-        out().println("  dynamo.cluster.seeds = [\"" + seed + "\"]");
+        out().println("  dynamo.cluster.seeds = [\"" + seeds().replace(",", "\", \"") + "\"]");
     }
 
     private void printStores(DynamoClient client, Membership membership) {
@@ -189,15 +188,18 @@ final class DynamoCommand extends ChangeCommands {
         out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + decided);
     }
 
-    /** Takes only the client's settings: those of a node may be set too, for every JVM of a container. */
     DynamoClient connect() {
-        Map<String, String> settings = new LinkedHashMap<>();
-        DynamoConfig.empty().withSystemProperties().settings().forEach((name, setting) -> {
-            if (name.startsWith("client.")) {
-                settings.put(name, setting.text());
-            }
-        });
-        return DynamoClient.connect(DynamoConfig.of(settings).with("client.seeds", seed));
+        return DynamoClient.connect(
+                Settings.over(DynamoConfig.empty()).ofClient().with("client.seeds", seeds()));
+    }
+
+    private String seeds() {
+        return seed != null
+                ? seed
+                : Settings.over(DynamoConfig.empty())
+                        .ofClient()
+                        .get("client.seeds")
+                        .orElse("127.0.0.1:7101");
     }
 
     PrintWriter out() {

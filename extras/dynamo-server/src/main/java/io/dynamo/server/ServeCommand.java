@@ -20,9 +20,10 @@ import picocli.CommandLine.Spec;
         name = "serve",
         description = {
             "Runs a node until Ctrl-C or SIGTERM stops it.",
-            "By default it listens on 127.0.0.1:7101, and keeps its data in ./data."
+            "By default it listens on 127.0.0.1:7101, and keeps its data in ./data.",
+            "Any setting may be a variable too: DYNAMO_CLUSTER_SEEDS=a:7101,b:7101 sets cluster.seeds."
         },
-        footer = {"%nExamples:", "  dynamo serve", "  dynamo serve --config node.conf"})
+        footer = {"%nExamples:", "  dynamo serve", "  dynamo serve --config node.conf --http-port 7180"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ServeCommand implements Callable<Integer> {
 
@@ -36,11 +37,28 @@ final class ServeCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "The node's settings: HOCON, JSON or properties.")
     private @Nullable Path file;
 
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description = "Serves /metrics and /health/live, serving, recovered and ready, on the node's address.")
+    private @Nullable Integer httpPort;
+
     @Override
     public Integer call() throws InterruptedException {
         followMovedNodes();
+        DynamoConfig config = config();
+        try (MonitoringServer monitoring = httpPort == null ? null : new MonitoringServer(host(config), httpPort)) {
+            DynamoNode node = DynamoNode.open(config);
+            if (monitoring != null) {
+                monitoring.watch(node);
+            }
+            runUntilStopped(node);
+        }
+        return ExitCode.OK;
+    }
+
+    private void runUntilStopped(DynamoNode node) throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        DynamoNode node = DynamoNode.open(config());
         CountDownLatch closed = new CountDownLatch(1);
         Runnable close = () -> {
             node.close();
@@ -50,11 +68,17 @@ final class ServeCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(close, "close"));
         out.println("Node " + node.id() + " is open; Ctrl-C stops it");
         closed.await();
-        return ExitCode.OK;
+    }
+
+    private static String host(DynamoConfig config) {
+        return config.get("transport.grpc.bind")
+                .or(() -> config.get("transport.grpc.host"))
+                .orElse("127.0.0.1");
     }
 
     private DynamoConfig config() {
-        DynamoConfig config = (file == null ? DynamoConfig.empty() : DynamoConfig.load(file)).withSystemProperties();
+        DynamoConfig config = Settings.over(file == null ? DynamoConfig.empty() : DynamoConfig.load(file))
+                .ofNode();
         for (Map.Entry<String, String> setting : DEFAULTS.entrySet()) {
             if (config.get(setting.getKey()).isEmpty()) {
                 config = config.with(setting.getKey(), setting.getValue());

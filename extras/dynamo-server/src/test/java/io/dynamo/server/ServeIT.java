@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the packaged program with one node. */
 class ServeIT {
 
-    private final int port = FreePorts.inARow(1);
+    private final int port = FreePorts.inARow(2);
     private final String address = "127.0.0.1:" + port;
     private final List<String> onPort = List.of("transport.grpc.port=" + port, "request.timeout=10s");
 
@@ -29,13 +29,15 @@ class ServeIT {
 
     @Test
     void serve_withoutAFile_keepsItsDataOnDisk_andAnswersACommand() {
-        try (ChildProcess node =
-                DynamoJar.start(directory, List.of(), "serve", "-Ddynamo.transport.grpc.port=" + port)) {
+        try (ChildProcess node = DynamoJar.start(
+                directory, List.of(), "serve", "-Ddynamo.transport.grpc.port=" + port, "--http-port=" + (port + 1))) {
             node.awaitOutput(DynamoJar.OPEN);
             assertThat(directory.resolve("data/db")).isNotEmptyDirectory();
 
             assertThat(output(0, List.of(), "--connect", address, "members").lines())
                     .containsExactly("a  " + address);
+            assertThat(HttpProbe.get("127.0.0.1:" + (port + 1), "/health/ready").status())
+                    .isEqualTo(200);
 
             node.stop();
             assertThat(node.output().lines()).last().isEqualTo("Node a has stopped");

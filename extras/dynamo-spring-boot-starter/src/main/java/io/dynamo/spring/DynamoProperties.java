@@ -3,6 +3,7 @@ package io.dynamo.spring;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.internal.SettingNames;
 import io.dynamo.spi.PluginConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

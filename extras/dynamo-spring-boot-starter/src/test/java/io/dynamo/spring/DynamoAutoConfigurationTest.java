@@ -34,12 +34,12 @@ class DynamoAutoConfigurationTest {
     void noProperties_giveOneNode_withMetrics_thatClosesWithTheApplication() {
         application.run(context -> {
             Store<String> names = names(context.getBean(DynamoNode.class));
+            MeterRegistry meters = meters(context);
             names.put("alice", "Alice");
 
-            assertThat(meters(context)
-                            .get("dynamo.writes")
-                            .tag("node", "a")
-                            .functionTimer()
+            assertThat(meters.get("dynamo.writes")
+                            .tags("node", "a", "store", "names")
+                            .timer()
                             .count())
                     .isOne();
             context.close();

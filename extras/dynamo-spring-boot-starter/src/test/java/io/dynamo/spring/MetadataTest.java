@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
  * generated from its schema. {@code -Ddynamo.docs.write=true} rewrites both files.
  */
 class MetadataTest {
-    private static final Path NAMES = Path.of("src/main/resources/io/dynamo/spring/settings.txt");
+    private static final Path NAMES = Path.of("../../dynamo-api/src/main/resources/io/dynamo/internal/settings.txt");
     private static final Path METADATA = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| `([\\w-]+\\.[\\w.-]+)` \\| (.+) \\| (.+) \\| (.+) \\|$");

@@ -1,10 +1,8 @@
 package io.dynamo.examples.cart;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
 import io.dynamo.core.embedded.NodeMetrics;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -16,15 +14,11 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Collects the metrics for Prometheus: JVM, HTTP requests by route and status, and each node. */
 final class Metrics implements AutoCloseable {
 
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-
-    /** The prefix of metrics that belong to the service and therefore survive the restart of a node. */
-    private static final String OF_THE_SERVICE = "dynamo.node.";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
@@ -42,34 +36,14 @@ final class Metrics implements AutoCloseable {
                         collections)
                 .forEach(meters -> meters.bindTo(registry));
         nodes.whenOpen(this::bind);
-        for (String id : nodes.ids()) {
-            gauge(nodes, id, "dynamo.node.live", "1 if storage and transport work", Health::live);
-            gauge(nodes, id, "dynamo.node.ready", "1 if the next node may be stopped", Health::ready);
-            gauge(nodes, id, "dynamo.node.serving", "1 if a quorum of members can be reached", Health::serving);
-            Gauge.builder(
-                            "dynamo.node.missing",
-                            nodes,
-                            all -> all.health(id).missing().size())
-                    .description("members without a working connection")
-                    .tag("node", id)
-                    .register(registry);
-        }
     }
 
     /** Registers the metrics of a node that was started, in place of those from before its restart. */
     private void bind(DynamoNode node) {
         registry.getMeters().stream()
-                .filter(meter -> node.id().equals(meter.getId().getTag("node"))
-                        && !meter.getId().getName().startsWith(OF_THE_SERVICE))
+                .filter(meter -> node.id().equals(meter.getId().getTag("node")))
                 .forEach(registry::remove);
         new NodeMetrics(node).bindTo(registry);
-    }
-
-    private void gauge(Nodes nodes, String id, String name, String description, Predicate<Health> isTrue) {
-        Gauge.builder(name, nodes, all -> isTrue.test(all.health(id)) ? 1 : 0)
-                .description(description)
-                .tag("node", id)
-                .register(registry);
     }
 
     /** Records a request. The route contains no ids, so the number of time series stays small. */

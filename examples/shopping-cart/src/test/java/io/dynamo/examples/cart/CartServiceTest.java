@@ -243,8 +243,9 @@ class CartServiceTest {
         rest.get("/carts/counted");
         assertThat(rest.get("/metrics").response().body())
                 .contains("http_server_requests_seconds_count{method=\"GET\",route=\"/carts/{id}\",status=\"200\"}")
-                .contains("dynamo_node_ready{node=\"c\"} 1.0")
-                .contains("dynamo_reads_seconds_count{node=\"a\"}", "dynamo_storage_entries{node=\"b\"}")
+                .contains("dynamo_ready{node=\"c\"} 1.0")
+                .contains(
+                        "dynamo_reads_seconds_count{node=\"a\",store=\"carts\"}", "dynamo_storage_entries{node=\"b\"}")
                 .contains("jvm_memory_used_bytes")
                 .doesNotContain("counted\"");
     }
@@ -314,7 +315,7 @@ class CartServiceTest {
                 assertThat(refused.json().path("outcome").asText()).isEqualTo("NOT_APPLIED");
             }
             assertThat(client.get("/health?node=c").status()).isEqualTo(503);
-            assertThat(client.get("/metrics").response().body()).contains("dynamo_node_live{node=\"c\"} 0.0");
+            assertThat(client.get("/metrics").response().body()).contains("dynamo_live{node=\"c\"} 0.0");
             Answer again = client.post("/nodes/c/stop", "");
             assertThat(again.status()).isEqualTo(409);
             assertThat(again.json().path("detail").asText()).isEqualTo("node c is stopped already");
@@ -326,7 +327,8 @@ class CartServiceTest {
             assertThat(client.get("/carts/x?node=c").items()).isEqualTo(Map.of("pen", 1));
             assertThat(client.get("/metrics").response().body())
                     .as("of the present run")
-                    .contains("dynamo_node_live{node=\"c\"} 1.0", "dynamo_reads_seconds_count{node=\"c\"} 1");
+                    .contains(
+                            "dynamo_live{node=\"c\"} 1.0", "dynamo_reads_seconds_count{node=\"c\",store=\"carts\"} 1");
         }
     }
 

@@ -1,19 +1,19 @@
-package io.dynamo.spring;
+package io.dynamo.internal;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.springframework.core.io.ClassPathResource;
 
 /**
- * Finds the library's name for a property that is spelled in one of Spring's relaxed forms: {@code readyTimeout},
+ * Finds the name of a setting that is spelled as in an environment variable, or as Spring allows: {@code readyTimeout},
  * {@code ready_timeout}, {@code READYTIMEOUT} and {@code READY_TIMEOUT} all stand for {@code ready-timeout}.
  */
-final class SettingNames {
+public final class SettingNames {
     /** Stands for the name of a store or profile, which keeps its spelling. */
     private static final String CHOSEN = "NAME";
 
@@ -22,7 +22,7 @@ final class SettingNames {
     private SettingNames() {}
 
     /** Returns the name of the setting. An unknown name stays as it is, for the library to refuse. */
-    static String canonical(String given) {
+    public static String canonical(String given) {
         for (Map.Entry<String, Pattern> known : SPELLINGS.entrySet()) {
             Matcher match = known.getValue().matcher(given);
             if (match.matches()) {
@@ -33,15 +33,14 @@ final class SettingNames {
     }
 
     /** Returns whether a name begins as that of some setting does, for example with {@code cluster.}. */
-    static boolean isInKnownSection(String name) {
+    public static boolean isInKnownSection(String name) {
         return SPELLINGS.keySet().stream()
                 .anyMatch(known -> name.startsWith(known.substring(0, known.indexOf('.') + 1)));
     }
 
     private static Map<String, Pattern> load() {
-        try {
-            return new ClassPathResource("settings.txt", SettingNames.class)
-                    .getContentAsString(StandardCharsets.UTF_8)
+        try (InputStream names = SettingNames.class.getResourceAsStream("settings.txt")) {
+            return new String(names.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .collect(Collectors.toMap(name -> name, SettingNames::spellings));
         } catch (IOException e) {
@@ -49,7 +48,7 @@ final class SettingNames {
         }
     }
 
-    /** A hyphen may also be a dot, because Spring reads each underscore in an environment variable as one. */
+    /** A hyphen may also be a dot, because each underscore in an environment variable is read as one. */
     private static Pattern spellings(String name) {
         String regex = name.replace(".", "\\.").replace("-", "[-_.]?").replace(CHOSEN, "([^.]+)");
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);

@@ -1,0 +1,56 @@
+# Alert rules for Prometheus. Each runbook is a section of the documents that come with Dynamo.
+groups:
+  - name: dynamo
+    rules:
+      - alert: DynamoNotServing
+        expr: dynamo_serving == 0 or absent(dynamo_serving)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ with $labels.node }}Node {{ . }} cannot serve requests.{{ else }}No node reports metrics.{{ end }}"
+          runbook: docs/operations.md#dynamonotserving
+
+      - alert: DynamoMemberMissing
+        expr: max by (job) (dynamo_members_missing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Members without a link: {{ $value }}."
+          runbook: docs/operations.md#dynamomembermissing
+
+      - alert: DynamoHintsOld
+        expr: max by (job, target) (dynamo_hints_oldest_seconds) > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "Writes for {{ $labels.target }} have waited for {{ $value | humanizeDuration }}."
+          runbook: docs/operations.md#dynamohintsold
+
+      - alert: DynamoPurgingBlocked
+        expr: max by (job, target) (dynamo_tombstones_blocked) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Deleted keys keep their space, because {{ $labels.target }} does not answer."
+          runbook: docs/operations.md#dynamopurgingblocked
+
+      - alert: DynamoPartitionsLost
+        expr: dynamo_recovery_lost_total > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} has found {{ $value }} partitions whose data is lost."
+          runbook: docs/operations.md#dynamopartitionslost
+
+      - alert: DynamoRequestsShed
+        expr: rate(dynamo_requests_shed_total[2m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} is overloaded, and refuses {{ $value | humanize }} requests a second."
+          runbook: docs/operations.md#dynamorequestsshed
+
+      - alert: DynamoStorageFailed
+        expr: dynamo_live == 0 or dynamo_storage_damaged == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The storage of node {{ $labels.node }} has failed or is damaged, or the node has stopped itself."
+          runbook: docs/operations.md#dynamostoragefailed

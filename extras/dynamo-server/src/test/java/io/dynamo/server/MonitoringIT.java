@@ -1,0 +1,154 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Reconciler;
+import io.dynamo.testkit.ChildProcess;
+import io.dynamo.testkit.ContinuousIntegration;
+import io.dynamo.testkit.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
+
+/** Checks the alert rules and the Grafana dashboard with {@code promtool}, and against the metrics of a real node. */
+@Tag("deep")
+class MonitoringIT {
+
+    private static final Path RULE_TESTS =
+            Path.of("src/test/resources/alerts-test.yaml").toAbsolutePath();
+    private static final DeployFile ALERTS = DeployFile.read("alerts.yaml");
+    private static final DeployFile DASHBOARD = DeployFile.read("grafana.json");
+
+    /** The parts of a query that name no metric: matchers, groupings, ranges, functions and operators. */
+    private static final String NO_METRIC = "\\{[^}]*}|by \\([^)]*\\)|\\[[^]]*]|\\b(sum|max|or)\\b|\\w+\\(";
+
+    /** Labels in matchers, groupings, legends and summaries. */
+    private static final String LABEL =
+            "\\w+(?=[=!]~?\\\\?\")|(?<=by \\([\\w, ]{0,80})\\b\\w+|(?<=\\{\\{)\\w+|(?<=\\$labels\\.)\\w+";
+
+    @TempDir
+    private static Path directory;
+
+    private static String metrics;
+
+    @BeforeAll
+    static void scrapeANode() {
+        if (Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .noneMatch(bin -> Files.isExecutable(Path.of(bin, "promtool")))) {
+            ContinuousIntegration.skip("MonitoringIT needs promtool; .ci/setup installs it");
+        }
+        int port = FreePorts.inARow(1);
+        DynamoConfig config = DynamoConfig.of(Map.of(
+                "storage.engine", "rocksdb", "storage.rocksdb.path", directory.toString(), "request.timeout", "10s"));
+        try (LocalCluster cluster = DynamoNode.local(2, config);
+                MonitoringServer server = new MonitoringServer("127.0.0.1", port)) {
+            server.watch(cluster.node("a"));
+            cluster.node("a")
+                    .store("notes", Codec.utf8(), Reconciler.siblings())
+                    .get("k");
+            metrics = HttpProbe.get("127.0.0.1:" + port, "/metrics").body();
+        }
+    }
+
+    @Test
+    void metrics_ofANode_followPrometheusConventions() throws IOException {
+        Files.writeString(directory.resolve("metrics.txt"), metrics);
+
+        run("sh", "-c", "promtool check metrics < metrics.txt");
+    }
+
+    @Test
+    void alert_firesWhenItShould_andLinksToItsRemedy() throws IOException {
+        run(
+                "promtool",
+                "check",
+                "rules",
+                "--lint-fatal",
+                Path.of("deploy/alerts.yaml").toAbsolutePath().toString());
+        run("promtool", "test", "rules", RULE_TESTS.toString());
+
+        String tests = Files.readString(RULE_TESTS);
+        List<String> operations = Files.readAllLines(Path.of("../../docs/operations.md"));
+        assertThat(ALERTS.having("alert")).isNotEmpty().allSatisfy(rule -> {
+            String name = rule.text("alert");
+            assertThat(tests).contains("alertname=\"" + name + "\"");
+            assertThat(rule.text("runbook")).isEqualTo("docs/operations.md#" + name.toLowerCase(Locale.ROOT));
+            assertThat(operations).contains("### " + name);
+        });
+    }
+
+    @Test
+    void query_ofTheDashboard_parses() throws IOException {
+        List<Map<String, String>> rules = DASHBOARD
+                .having("expr")
+                .map(query ->
+                        Map.of("record", "query", "expr", query.text("expr").replace("$__rate_interval", "1m")))
+                .toList();
+        Files.writeString(
+                directory.resolve("queries.yaml"),
+                new Yaml().dump(Map.of("groups", List.of(Map.of("name", "all", "rules", rules)))));
+
+        assertThat(run("promtool", "check", "rules", "--lint=none", "queries.yaml"))
+                .contains(rules.size() + " rules found");
+    }
+
+    @Test
+    void query_ofTheDashboardOrAnAlert_namesOnlyMetricsAndLabelsThatANodeHas() {
+        assertThat(Stream.concat(ALERTS.having("expr"), DASHBOARD.having("expr")))
+                .hasSizeGreaterThan(20)
+                .allSatisfy(query -> assertKnown(
+                        query.text("expr"), find(LABEL, query.value().toString())));
+        assertThat(DASHBOARD
+                        .having("query")
+                        .filter(variable -> variable.text("type").equals("query")))
+                .isNotEmpty()
+                .allSatisfy(variable -> {
+                    String[] selectorAndLabel = variable.text("query").split(", ");
+                    assertKnown(selectorAndLabel[0], find("\\w+", selectorAndLabel[1]));
+                });
+    }
+
+    private static void assertKnown(String query, List<String> labels) {
+        assertThat(find("[a-z]\\w*", query.replaceAll(NO_METRIC, " ")))
+                .isNotEmpty()
+                .allSatisfy(metric -> {
+                    List<String> samples = find("(?m)^" + metric + "\\{.*", metrics);
+                    assertThat(samples).as(metric).isNotEmpty();
+                    // Prometheus adds job and instance.
+                    assertThat(labels)
+                            .as("labels of " + metric)
+                            .isSubsetOf(find(LABEL, samples.get(0) + " job=\" instance=\""));
+                });
+    }
+
+    private static List<String> find(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    private static String run(String... command) {
+        try (ChildProcess program = new ChildProcess(directory, List.of(command))) {
+            assertThat(program.exitCode()).as(program::output).isZero();
+            return program.output();
+        }
+    }
+}

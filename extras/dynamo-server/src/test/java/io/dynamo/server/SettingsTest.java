@@ -1,0 +1,98 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.client.DynamoClient;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingsTest {
+
+    private static final DynamoConfig NONE = DynamoConfig.empty();
+
+    @ParameterizedTest
+    @CsvSource({
+        "DYNAMO_QUORUM_N, quorum.n",
+        "DYNAMO_ANTI_ENTROPY_INTERVAL, anti-entropy.interval",
+        "DYNAMO_TRANSPORT_GRPC_TLS_MAX_AGE, transport.grpc.tls.max-age",
+        "DYNAMO_STORES_CARTS_EXPIRES_AFTER, stores.carts.expires-after",
+        "DYNAMO_STORES_USER__SESSIONS_N, stores.user-sessions.n",
+        "DYNAMO_STORAGE_OTHER_PAGE__SIZE, storage.other.page-size",
+    })
+    void variable_standsForItsSetting(String variable, String name) {
+        assertThat(variables(Map.of(variable, "x", "PATH", "y")).ofNode().settings())
+                .containsExactly(Map.entry(name, new DynamoConfig.Setting("x", variable)));
+    }
+
+    @Test
+    void variable_overridesTheFile_andAPropertyOverridesBoth() {
+        DynamoConfig config = new Settings(
+                        DynamoConfig.of(Map.of("quorum.n", "file", "quorum.r", "file", "quorum.w", "file")),
+                        Map.of("DYNAMO_QUORUM_R", "variable", "DYNAMO_QUORUM_W", "variable"),
+                        NONE.with("quorum.w", "property"))
+                .ofNode();
+
+        assertThat(texts(config)).containsOnly("quorum.n=file", "quorum.r=variable", "quorum.w=property");
+    }
+
+    @Test
+    void seeds_withCommas_replaceTheWholeList() {
+        DynamoConfig file = DynamoConfig.of(Map.of("cluster.seeds.0", "a:1", "cluster.seeds.2", "c:3"));
+
+        assertThat(texts(new Settings(file, Map.of("DYNAMO_CLUSTER_SEEDS", "x:1, y:2"), NONE).ofNode()))
+                .containsExactly("cluster.seeds.0=x:1", "cluster.seeds.1=y:2");
+        assertThat(texts(new Settings(file, Map.of(), NONE.with("cluster.seeds", "")).ofNode()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DYNAMO", "DYNAMO_CLIENT", "DYNAMO_TRANSPORT_GRPC"})
+    void variables_thatKubernetesSetsForAService_areIgnored(String service) {
+        Settings settings = variables(Map.of(
+                service + "_SERVICE_HOST", "10.0.0.1",
+                service + "_SERVICE_PORT", "7101",
+                service + "_SERVICE_PORT_GRPC", "7101",
+                service + "_PORT", "tcp://10.0.0.1:7101",
+                service + "_PORT_7101_TCP", "tcp://10.0.0.1:7101",
+                service + "_PORT_7101_TCP_ADDR", "10.0.0.1",
+                service + "_PORT_7101_TCP_PORT", "7101",
+                service + "_PORT_7101_TCP_PROTO", "tcp"));
+
+        assertThat(texts(settings.ofNode())).isEmpty();
+        assertThat(texts(settings.ofClient())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DYNAMO_QUOROM_N", "DYNAMO_PORT"})
+    void variable_ofNoSetting_isRefusedByNodeAndClient(String variable) {
+        Settings settings = variables(Map.of(variable, "7102"));
+
+        assertThatThrownBy(() -> DynamoNode.open(settings.ofNode())).hasMessageContainingAll(variable, "nearest known");
+        assertThatThrownBy(() -> DynamoClient.connect(settings.ofClient())).hasMessageContaining(variable);
+    }
+
+    @Test
+    void variables_ofANodeAndAClient_reachOnlyTheirOwn() {
+        Settings settings = variables(Map.of("DYNAMO_NODE_ID", "b", "DYNAMO_CLIENT_CONNECT_TIMEOUT", "1s"));
+
+        assertThat(texts(settings.ofNode())).containsExactly("node.id=b");
+        assertThat(texts(settings.ofClient())).containsExactly("client.connect-timeout=1s");
+    }
+
+    private static Settings variables(Map<String, String> variables) {
+        return new Settings(NONE, variables, NONE);
+    }
+
+    private static List<String> texts(DynamoConfig config) {
+        return config.settings().entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + entry.getValue().text())
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+# For promtool test rules. Each alert fires in time, not earlier, and not for a healthy node b.
+rule_files: [../../../deploy/alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'dynamo_serving{node="a"}', values: 1 0x5 }
+      - { series: 'dynamo_serving{node="b"}', values: 1x6 }
+    promql_expr_test:
+      - { expr: &firing 'count by (alertname, node, target) (ALERTS{alertstate="firing"})', eval_time: 2m }
+      - { expr: *firing, eval_time: 3m, exp_samples: [{ labels: '{alertname="DynamoNotServing", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="DynamoNotServing"}', value: 1 }] }
+
+  # A restart of three minutes passes.
+  - interval: 1m
+    input_series:
+      - &serving { series: 'dynamo_serving{node="b"}', values: 1x90 }
+      - { series: 'dynamo_members_missing{node="a"}', values: 1 1 1 0 1x9 }
+      - { series: 'dynamo_members_missing{node="b"}', values: 1 1 1 0 1x9 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 8m }
+      - { expr: *firing, eval_time: 9m, exp_samples: [{ labels: '{alertname="DynamoMemberMissing"}', value: 1 }] }
+
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_hints_oldest_seconds{node="a", target="c"}', values: 0+60x70 }
+      - { series: 'dynamo_hints_oldest_seconds{node="a", target="b"}', values: 0x70 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 60m }
+      - { expr: *firing, eval_time: 61m, exp_samples: [{ labels: '{alertname="DynamoHintsOld", target="c"}', value: 1 }] }
+
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_tombstones_blocked{node="a", target="c"}', values: 12x70 }
+      - { series: 'dynamo_tombstones_blocked{node="a", target="b"}', values: 0x70 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 59m }
+      - { expr: *firing, eval_time: 60m, exp_samples: [{ labels: '{alertname="DynamoPurgingBlocked", target="c"}', value: 1 }] }
+
+  # A node finds a loss just after its start, so the first sample has it already.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_recovery_lost_total{node="a"}', values: _ 7x9 }
+      - { series: 'dynamo_recovery_lost_total{node="b"}', values: 0x9 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 0m }
+      - { expr: *firing, eval_time: 1m, exp_samples: [{ labels: '{alertname="DynamoPartitionsLost", node="a"}', value: 1 }] }
+
+  # One burst passes.
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_requests_shed_total{node="a"}', values: 0+60x9 }
+      - { series: 'dynamo_requests_shed_total{node="b"}', values: 0 500x9 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 5m }
+      - { expr: *firing, eval_time: 6m, exp_samples: [{ labels: '{alertname="DynamoRequestsShed", node="a"}', value: 1 }] }
+
+  - interval: 1m
+    input_series:
+      - *serving
+      - { series: 'dynamo_live{node="a"}', values: 1 0 1 }
+      - { series: 'dynamo_storage_damaged{node="c"}', values: 0 0 1 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 0m }
+      - { expr: *firing, eval_time: 1m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="a"}', value: 1 }] }
+      - { expr: *firing, eval_time: 2m, exp_samples: [{ labels: '{alertname="DynamoStorageFailed", node="c"}', value: 1 }] }
