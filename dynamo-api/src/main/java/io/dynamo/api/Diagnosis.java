@@ -51,20 +51,21 @@ final class Diagnosis {
         List<String> unlinked = ids(node -> node.unlinked().containsKey(id));
         String why = status.nodes().stream()
                 .filter(node -> node.unlinked().containsKey(id))
-                .map(node -> " (" + node.id() + " reports: " + node.unlinked().get(id) + ")")
+                .map(node -> " " + node.id() + " reports: " + node.unlinked().get(id))
                 .findFirst()
                 .orElse("");
         if (member.address().isEmpty()) {
             problem(id + " has not started yet.", "Start it with cluster.seeds, or end the change: dynamo abort.");
         } else if (silent.contains(id) && linked.isEmpty()) {
             problem(
-                    id + " is down, or cut off" + why + ".",
-                    "Start it again, or check its network. If it is gone for good: dynamo remove " + id + ".");
+                    id + " is down, or cut off.",
+                    "Start it again, or check its network. If it is gone for good: dynamo remove " + id + "." + why);
         } else if (!unlinked.isEmpty()) {
             problem(
                     id + " is seen by " + (linked.isEmpty() ? "itself" : and(linked)) + ", but not by " + and(unlinked)
-                            + why + ".",
-                    "If this lasts, check the network between them, and that " + member.address() + " is its address.");
+                            + ".",
+                    "If this lasts, check the network between them, and that " + member.address() + " is its address."
+                            + why);
         } else if (silent.contains(id)) {
             problem(
                     id + " does not answer, although its links are up.",
@@ -112,24 +113,28 @@ final class Diagnosis {
 
     private void hints(String target) {
         List<String> holders = new ArrayList<>();
+        long keys = 0;
         Duration oldest = Duration.ZERO;
         for (NodeStatus node : status.nodes()) {
             for (Hints hints : node.hints()) {
                 if (hints.target().equals(target)) {
-                    holders.add(count(hints.count() + hints.missedWrites(), "key") + " at " + node.id());
+                    holders.add(node.id());
+                    keys += hints.count() + hints.missedWrites();
                     oldest = hints.oldest().compareTo(oldest) > 0 ? hints.oldest() : oldest;
                 }
             }
         }
         String age = oldest.toSeconds() < 120 ? oldest.toSeconds() + " s" : oldest.toMinutes() + " min";
-        String what = "Writes wait for " + target + ": " + and(holders)
+        String what = "Writes of " + count(keys, "key") + " wait for " + target
                 + (oldest.isZero() ? "." : ", for up to " + age + ".");
+        String where = "They are at " + and(holders);
+        // Under load there is nearly always a missed write, so those alone are not worth a note.
         if (silent.contains(target)) {
-            problem(what, "They are delivered when it is back.");
+            problem(what, where + ", and are delivered when it is back.");
         } else if (oldest.compareTo(HINT_OVERDUE) > 0) {
-            problem(what, "If their number does not fall, read the log of " + target + ".");
-        } else {
-            note(what, "They are being delivered.");
+            problem(what, where + ". If their number does not fall, read the log of " + target + ".");
+        } else if (!oldest.isZero()) {
+            note(what, where + ", and are being delivered.");
         }
     }
 
@@ -140,12 +145,23 @@ final class Diagnosis {
         }
         long moving =
                 membership.moves().stream().map(Move::partition).distinct().count();
-        String what = "A change is moving " + count(moving, "partition")
-                + (membership.waitsFor().isEmpty() ? "." : ", and waits for " + and(membership.waitsFor()) + ".");
-        if (membership.waitsFor().stream().anyMatch(silent::contains)) {
-            problem(what, "It continues when all members are up, or the missing ones are removed.");
+        List<String> gaining = membership.moves().stream()
+                .flatMap(move -> move.to().stream().filter(id -> !move.from().contains(id)))
+                .distinct()
+                .sorted()
+                .toList();
+        String what =
+                "A change is moving " + count(moving, "partition") + (gaining.isEmpty() ? "" : " to " + and(gaining));
+        List<String> waitsFor = membership.waitsFor();
+        if (waitsFor.stream().anyMatch(silent::contains)) {
+            problem(
+                    what + ", and is held up by " + and(waitsFor) + ".",
+                    "It continues when all members are up, or the missing ones are removed.");
         } else {
-            note(what, "Keep all members running until it ends.");
+            note(
+                    what + ".",
+                    (waitsFor.isEmpty() ? "" : "It waits for " + and(waitsFor) + ". ")
+                            + "Keep all members running until it ends.");
         }
     }
 

@@ -54,6 +54,8 @@ import picocli.CommandLine.Spec;
             GetCommand.class,
             DeleteCommand.class,
             ScanCommand.class,
+            StatusCommand.class,
+            WaitReadyCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             PlanCommand.class

@@ -73,7 +73,7 @@ class StatusTest {
             assertThat(problems(status)).first().asString().startsWith("c is down");
             assertThat(problems(status).subList(1, status.problems().size()))
                     .containsExactly(
-                            owned + " partitions have 2 of 3 copies.", "Writes wait for c: 1 key at d, for up to 5 s.");
+                            owned + " partitions have 2 of 3 copies.", "Writes of 1 key wait for c, for up to 5 s.");
         }
     }
 

@@ -1,0 +1,173 @@
+package io.dynamo.dashboard.model;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterStatus;
+import io.dynamo.api.NodeStatus;
+import io.dynamo.api.NodeStatus.Requests;
+import io.dynamo.internal.StatusReport;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Samples the status of a cluster for the console's first page, and keeps ten minutes of rates and latencies. Visitors
+ * cause no requests to the cluster. Thread: any.
+ */
+public final class Overview implements AutoCloseable {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final int POINTS_MAX = 300;
+
+    /**
+     * The answer to {@code GET api/overview}.
+     *
+     * @param nowMillis the clock that the other times belong to
+     * @param status the latest status; null before the first one
+     * @param statusMillis when it arrived
+     * @param failure why the latest attempt has failed; null if it has not
+     */
+    public record Page(
+            long nowMillis,
+            @Nullable StatusReport status,
+            long statusMillis,
+            @Nullable String failure,
+            List<Point> history) {}
+
+    /**
+     * The requests per second between two samples, and their latencies; null if there was no request.
+     *
+     * @param partial whether a member is missing from these figures
+     */
+    public record Point(
+            long atMillis,
+            double reads,
+            double writes,
+            double failed,
+            @Nullable Double p50Millis,
+            @Nullable Double p99Millis,
+            boolean partial) {}
+
+    private final Supplier<ClusterAdmin> admin;
+    private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "dashboard-overview");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final Deque<Point> history = new ArrayDeque<>();
+    private @Nullable ClusterStatus latest;
+    private long latestMillis;
+    private @Nullable String failure;
+
+    /**
+     * Begins to sample.
+     *
+     * @param admin is asked for each sample, and may throw while no node runs
+     */
+    public Overview(Supplier<ClusterAdmin> admin) {
+        this.admin = admin;
+        var unused = sampler.scheduleWithFixedDelay(this::sample, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** {@return what is known now} */
+    public synchronized Page page() {
+        return new Page(
+                nowMillis(),
+                latest == null ? null : StatusReport.of(latest),
+                latestMillis,
+                failure,
+                List.copyOf(history));
+    }
+
+    private void sample() {
+        try {
+            add(admin.get().status().toCompletableFuture().get());
+        } catch (ExecutionException | RuntimeException e) {
+            failed(e instanceof ExecutionException ? Objects.requireNonNull(e.getCause()) : e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void add(ClusterStatus status) {
+        latestMillis = nowMillis();
+        if (latest != null) {
+            history.add(between(latest, status, latestMillis));
+        }
+        if (history.size() > POINTS_MAX) {
+            history.remove();
+        }
+        latest = status;
+        failure = null;
+    }
+
+    private synchronized void failed(Throwable cause) {
+        failure = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    }
+
+    /** Adds up the members that are in both samples, and have not restarted in between. Each is timed by its own clock. */
+    static Point between(ClusterStatus before, ClusterStatus after, long atMillis) {
+        double reads = 0;
+        double writes = 0;
+        double failed = 0;
+        int counted = 0;
+        SortedMap<Duration, Long> latencies = new TreeMap<>();
+        for (NodeStatus node : after.nodes()) {
+            NodeStatus earlier =
+                    before.of(node.id()).filter(one -> isSameRun(one, node)).orElse(null);
+            if (earlier != null) {
+                double seconds = node.uptime().minus(earlier.uptime()).toMillis() / 1_000.0;
+                Requests from = earlier.requests();
+                Requests to = node.requests();
+                reads += (to.reads() - from.reads()) / seconds;
+                writes += (to.writes() - from.writes()) / seconds;
+                failed += (to.failed() - from.failed()) / seconds;
+                to.latencies()
+                        .forEach((end, count) ->
+                                latencies.merge(end, count - from.latencies().getOrDefault(end, 0L), Long::sum));
+                counted++;
+            }
+        }
+        boolean isPartial = counted < after.membership().members().size();
+        return new Point(
+                atMillis, reads, writes, failed, percentile(latencies, 0.5), percentile(latencies, 0.99), isPartial);
+    }
+
+    private static boolean isSameRun(NodeStatus earlier, NodeStatus later) {
+        return later.uptime().compareTo(earlier.uptime()) > 0
+                && later.requests().reads() >= earlier.requests().reads()
+                && later.requests().writes() >= earlier.requests().writes()
+                && later.requests().failed() >= earlier.requests().failed();
+    }
+
+    private static @Nullable Double percentile(SortedMap<Duration, Long> latencies, double share) {
+        double left =
+                share * latencies.values().stream().mapToLong(Long::longValue).sum();
+        for (Map.Entry<Duration, Long> bucket : latencies.entrySet()) {
+            left -= bucket.getValue();
+            if (bucket.getValue() > 0 && left <= 0) {
+                return bucket.getKey().toNanos() / 1e6;
+            }
+        }
+        return null;
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void close() {
+        sampler.shutdownNow();
+    }
+}

@@ -1,0 +1,148 @@
+// @ts-check
+// The console's first page: draws api/overview. What a silent member holds is unknown, never 0.
+import { colour, h, s, whenReleased } from "./draw.js";
+
+const POLL_MILLIS = 1000;
+/** A sample is due every 2 s, and takes up to 3 s. */
+const STALE_MILLIS = 8000;
+const WINDOW_MILLIS = { min: 60_000, max: 600_000 };
+const TONES = { up: "", copying: "is-pending", leaving: "is-pending", recovering: "is-pending", expected: "is-pending" };
+const MODES = { siblings: "keeps siblings", lww: "last write wins", undecided: "not opened yet" };
+
+const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const sum = (numbers) => numbers.reduce((all, one) => all + one, 0);
+const number = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 });
+const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+const and = (items) => new Intl.ListFormat("en-GB").format(items);
+const millis = (value) => `${value.toLocaleString("en", { maximumSignificantDigits: 2 })} ms`;
+
+function size(bytes) {
+  const unit = Math.min(Math.floor((String(bytes).length - 1) / 3), 4);
+  return `${number(bytes / 1000 ** unit)} ${["B", "kB", "MB", "GB", "TB"][unit]}`;
+}
+
+function time(seconds) {
+  const [length, unit] = [[86_400, "d"], [3600, "h"], [60, "min"]].find(([each]) => seconds >= 2 * Number(each)) ?? [1, "s"];
+  return `${Math.floor(seconds / Number(length))} ${unit}`;
+}
+
+/** Replaces only what has changed, so that the focus and a selection stay, and a screen reader repeats nothing. */
+function show(id, ...children) {
+  const [element, next] = [byId(id), h("div", {}, children)];
+  if (element.innerHTML !== next.innerHTML) whenReleased(element, () => element.replaceChildren(...next.childNodes));
+}
+
+const figure = (text) => h("td", { class: "number" }, text);
+const table = (words, numbers, rows) => h("table", {},
+  h("thead", {}, h("tr", {}, words.map((name) => h("th", {}, name)), numbers.map((name) => h("th", { class: "number" }, name)))),
+  h("tbody", {}, rows.map((cells) => h("tr", {}, cells))));
+const member = (id, isGone = false) => h("span", { class: isGone ? "member gone" : "member", style: `--c:${colour(id)}` }, id);
+const storePage = (name) => `stores/${encodeURIComponent(name)}/`;
+
+function showHeader({ healthy, problems, nodes, change, stores }, isStale) {
+  const good = nodes.length === 1 ? "The node is up" : `All ${nodes.length} nodes are up`;
+  byId("health").className = `health ${isStale ? "some" : !healthy ? "bad" : change ? "some" : ""}`;
+  show("health", isStale ? "The state of the cluster is unknown" : healthy ? good : count(problems.length, "problem"));
+  const store = stores.find(({ mode }) => mode !== "undecided");
+  show("closer", store && h("a", { href: storePage(store.name) }, "Ring, versions and traces"));
+}
+
+function showTiles({ nodes, shortfalls, waiting, change }, silent) {
+  const tile = (id, name, value, tone, detail) => h("div", { id }, h("dt", {}, name), h("dd", { class: `figure ${tone}` }, value), h("dd", { class: "detail" }, detail));
+  const short = new Set(shortfalls.flatMap(({ partitions }) => partitions)).size;
+  const fewest = Math.min(...shortfalls.map(({ copies }) => copies));
+  const keys = sum(waiting.map((one) => one.keys));
+  const some = (ids) => (ids.length > 2 || ids.join().length > 24 ? count(ids.length, "node") : and(ids));
+  const targets = [...new Set(waiting.map(({ target }) => target))];
+  const hidden = silent.length > 0 && `unknown at ${some(silent)}`;
+  show("tiles",
+    tile("answering", "Nodes that answer", `${nodes.length - silent.length} of ${nodes.length}`, silent.length ? "is-bad" : "", silent.length ? `no answer from ${some(silent)}` : "each reports for itself"),
+    tile("short", "Partitions with fewer than N copies", number(short), short ? "is-bad" : "", short ? `down to ${fewest} ${fewest === 1 ? "copy" : "copies"}` : "no copy is missing"),
+    tile("waits", "Writes that wait", count(keys, "key"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
+    change
+      ? tile("change", "Change under way", change.phase === "copying" ? "Copying" : "Switching", "is-pending", `${count(change.partitions, "partition")}; ${number(change.copiesLeft)} copies to make or check`)
+      : tile("change", "Change under way", "None", "", "no partition moves"));
+}
+
+function showFindings({ problems, notes }) {
+  const item = (kind) => ({ what, advice }) => h("li", { class: kind }, h("span", { class: "visually-hidden" }, `${kind}: `), h("b", {}, what), " ", advice);
+  show("findings", problems.map(item("problem")), notes.map(item("note")));
+}
+
+function showNodes({ nodes }) {
+  const figures = ({ keys, storageBytes, heapBytes, heapBytesMax, uptimeSeconds, version }) =>
+    [number(keys), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeSeconds), version].map(figure);
+  show("nodes", table(["Node", "State", "Address", "Zone"], ["Keys", "Disk", "Heap", "Up for", "Version"], nodes.map((node) => [
+    h("th", { scope: "row" }, member(node.id, !node.figures)),
+    h("td", { class: TONES[node.state] ?? "is-bad" }, node.state),
+    h("td", { class: "host" }, node.address || "–"),
+    h("td", {}, node.zone || "–"),
+    node.figures ? figures(node.figures) : h("td", { class: "unknown", colspan: 5 }, "unknown: it does not answer"),
+  ])));
+}
+
+function showWaiting({ waiting }, silent) {
+  const rows = waiting.map(({ holder, target, keys, oldestSeconds }) =>
+    [h("td", {}, member(target, silent.includes(target))), h("td", {}, member(holder)), figure(number(keys)), figure(oldestSeconds === undefined ? "unknown" : time(oldestSeconds))]);
+  const none = silent.length ? "Nothing waits at the nodes that answer." : "Nothing waits.";
+  show("waiting", rows.length ? table(["For", "At"], ["Keys", "Oldest"], rows) : h("p", {}, none), silent.length > 0 && h("p", {}, `What waits at ${and(silent)} is unknown.`));
+}
+
+function showStores({ stores }) {
+  const rows = stores.map(({ name, mode, n, r, w }) =>
+    [h("th", { scope: "row" }, mode === "undecided" ? name : h("a", { href: storePage(name) }, name)), h("td", {}, MODES[mode]), [n, r, w].map(figure)]);
+  show("stores", rows.length ? table(["Store", "Concurrent writes"], ["N", "R", "W"], rows) : h("p", {}, "No store has been opened yet."));
+}
+
+/** Draws a line for each series: [field, name, class]. A line has a gap where there is no value, or no sample. */
+function showChart(id, { history, nowMillis }, series, format) {
+  const span = Math.min(WINDOW_MILLIS.max, Math.max(WINDOW_MILLIS.min, nowMillis - (history[0]?.atMillis ?? nowMillis)));
+  const points = history.filter(({ atMillis }) => nowMillis - atMillis <= span);
+  const most = Math.max(...points.flatMap((point) => series.map(([field]) => point[field] ?? 0)), 0) || 1;
+  const top = [1, 2, 5, 10].map((step) => step * 10 ** Math.floor(Math.log10(most))).find((step) => step >= most) ?? most;
+  const x = ({ atMillis }) => 100 - (100 * (nowMillis - atMillis)) / span;
+  const follows = (at) => at > 0 && points[at].atMillis - points[at - 1].atMillis < STALE_MILLIS;
+  const line = (field) => points.map((point, at) =>
+    point[field] === undefined ? "" : `${follows(at) && points[at - 1][field] !== undefined ? "L" : "M"}${x(point)} ${100 - (100 * point[field]) / top}`).join("");
+  const bands = points.flatMap((point, at) => (point.partial && at > 0 ? [s("rect", { x: x(points[at - 1]), width: x(point) - x(points[at - 1]), height: 100 })] : []));
+  const latest = (field) => (points.at(-1)?.[field] === undefined ? "–" : format(points.at(-1)[field]));
+  show(id,
+    h("ul", {}, series.map(([field, name, kind]) => h("li", { class: kind }, `${name} `, h("b", {}, latest(field)))), bands.length > 0 && h("li", { class: "partial" }, "not all nodes")),
+    h("p", {}, format(top)),
+    s("svg", { viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": "true" }, bands, series.map(([field, , kind]) => s("path", { class: kind, d: line(field) })).reverse()),
+    h("p", {}, h("span", {}, `${time(span / 1000)} ago`), h("span", {}, "now")));
+}
+
+function draw(page, ageMillis, failure) {
+  const { status } = page;
+  const isStale = failure !== undefined || ageMillis > STALE_MILLIS;
+  byId("stale").hidden = status ? !isStale : failure === undefined;
+  show("stale", h("b", {}, status ? "These figures are out of date. " : "Nothing is known yet. "),
+    status && h("span", { "aria-hidden": "true" }, `They are ${time(ageMillis / 1000)} old. `), failure ?? "The cluster is slow to answer.");
+  if (!status) return;
+  const silent = status.nodes.filter(({ figures }) => !figures).map(({ id }) => id);
+  for (const part of [showTiles, showFindings, showNodes, showWaiting, showStores]) part(status, silent);
+  showHeader(status, isStale);
+  showChart("rates", page, [["reads", "reads", "first"], ["writes", "writes", "second"], ["failed", "failed", "failed"]], number);
+  showChart("latencies", page, [["p99Millis", "99th percentile", "first"], ["p50Millis", "median", "second"]], millis);
+  document.querySelector("main")?.removeAttribute("hidden");
+}
+
+let known = { page: {}, at: 0 };
+
+async function poll() {
+  let failure;
+  try {
+    const response = await fetch("api/overview", { signal: AbortSignal.timeout(STALE_MILLIS) });
+    if (response.ok) known = { page: await response.json(), at: Date.now() };
+    else failure = `The console answers with status ${response.status}.`;
+  } catch {
+    failure = "The console does not answer.";
+  }
+  setTimeout(poll, POLL_MILLIS);
+  const nowMillis = known.page.nowMillis + Date.now() - known.at;
+  draw({ ...known.page, nowMillis }, nowMillis - known.page.statusMillis, failure ?? (known.page.failure && `The cluster does not answer: ${known.page.failure}.`));
+  document.body.dataset.ready = "";
+}
+
+poll();
