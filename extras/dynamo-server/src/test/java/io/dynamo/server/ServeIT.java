@@ -47,7 +47,8 @@ class ServeIT {
     @Test
     @Tag("deep")
     void putAndGet_inTheLocaleC_keepEveryByte_andLogNothing() {
-        String dynamo = "LC_ALL=C " + String.join(" ", DynamoJar.command(List.of(), "--connect", address));
+        String dynamo =
+                "LC_ALL=C " + String.join(" ", DynamoJar.command(List.of("client.timeout=10s"), "--connect", address));
         try (ChildProcess node = DynamoJar.start(directory, onPort, "serve")) {
             node.awaitOutput(DynamoJar.OPEN);
 
