@@ -59,7 +59,7 @@
     <!-- Most tests end before the optimizing compiler pays off. Long simulations take twice as long without it. -->
     <it.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.jit>
     <test.jit>${it.jit}</test.jit>
-    <test.jvm>-Xmx${test.heap} -XX:+UseSerialGC -Djava.awt.headless=true -Dtest.tier=${test.tier} -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=${test.quiet}</test.jvm>
+    <test.jvm>-Xmx${test.heap} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.awt.headless=true -Dtest.tier=${test.tier} -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=${test.quiet}</test.jvm>
     <test.quiet>true</test.quiet>
     <!-- The first tier of tests. The profiles "deep" and "nightly" are the other two: see CONTRIBUTING.md. -->
     <test.tier>fast</test.tier>

@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -136,6 +137,7 @@ class RecordsIT {
     }
 
     @Test
+    @Tag("deep")
     void likes_twoThousandThroughThreeNodesAndTwoClients_areTwoThousand() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(10);
         try (DynamoClient second = connect()) {

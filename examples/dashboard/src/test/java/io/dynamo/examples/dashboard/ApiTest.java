@@ -299,6 +299,7 @@ class ApiTest {
     }
 
     @Test
+    @Tag("deep")
     void workload_whileNodesFail_losesNothing() {
         assertThat(api.post("/api/workload", "{\"writesPerSecond\": 200}").status())
                 .isEqualTo(200);

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -220,6 +221,7 @@ class CartServiceTest {
     }
 
     @Test
+    @Tag("deep")
     void delete_contextOfALargeCart_fitsTheUrl() {
         String context = "";
         for (int i = 0; i < 300; i++) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A plan lists the moving partitions with their keys, bytes, current owners and next owners. */
@@ -56,6 +57,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("deep")
     void keyCounts_matchWhatTheNewNodeGets_forAnyN() {
         DynamoConfig config = FEW_PARTITIONS.with("stores.wide.n", 5).with("stores.narrow.n", 2);
         try (LocalCluster cluster = DynamoNode.local(6, config)) {
@@ -112,6 +114,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("deep")
     void partitionsOfADeadMember_areCountedByTheirOtherOwners() {
         try (LocalCluster cluster = DynamoNode.local(4, FEW_PARTITIONS)) {
             write(cluster, "notes", 3, 300, 10);
@@ -159,6 +162,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("deep")
     void partitionsWithoutALiveOwner_getTheMeanSize() {
         try (LocalCluster cluster = DynamoNode.local(3, FEW_PARTITIONS.with("stores.notes.n", 1))) {
             write(cluster, "notes", 1, 800, 10);

@@ -7,9 +7,11 @@ import io.dynamo.core.ring.ClusterState.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members die for good during a change: no data is lost that another member has. */
+@Tag("deep")
 class DyingMemberTest extends GrowingCluster {
 
     @Test

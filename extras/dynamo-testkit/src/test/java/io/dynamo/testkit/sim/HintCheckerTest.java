@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker for hints, and the delivery of hints from an earlier incarnation while requests fail at random. */
@@ -96,6 +97,7 @@ class HintCheckerTest {
     }
 
     @Test
+    @Tag("deep")
     void hints_underNetworkDiskAndNodeFaults_reachTheirTargets() {
         for (int seed = 1; seed <= SEEDS; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed, ROUGH);

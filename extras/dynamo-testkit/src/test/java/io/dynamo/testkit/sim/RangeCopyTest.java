@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new owner copies its partitions in ranges, and then compares them with all owners (Dynamo §4.9, traps T28). */
+@Tag("deep")
 class RangeCopyTest extends GrowingCluster {
 
     /** More than one range in each partition. */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class RollingRestartTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1", "3, 2", "4, 3", "5, 4", "5, 5", "7, 6"})
+    @Tag("deep")
     void nodesWithoutDisks_restartedWhenReady_loseNothing(int nodes, long seed) {
         SimulationProfile calm = SimulationProfile.calm();
         SimulationProfile.Shape shape = calm.shape();

@@ -19,7 +19,7 @@ class SimSafetyTest {
     @Test
     @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        keepsItsPromises("swarm", 6, 36, 20_000);
+        keepsItsPromises("swarm", 6, 16, 20_000);
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the command line of {@code .ci/simulate}. */
@@ -22,6 +23,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("deep")
     void sameSeeds_twice_haveTheSameHash() {
         run("--seeds", "1..4");
         String once = text(out);

@@ -2,10 +2,12 @@ package io.dynamo.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A write needs W of the next owners, which a cluster of one cannot give alone. So it waits until they have opened. */
+@Tag("deep")
 class SlowJoinTest extends GrowingCluster {
 
     @ParameterizedTest(name = "{1} join {0}")

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A tombstone is purged only when it is proven that no older version is left anywhere. */
@@ -126,6 +127,7 @@ class PurgeTest {
     }
 
     @Test
+    @Tag("deep")
     void expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry() {
         try (TestCluster cluster = cluster(3)) {
             Option hour = Option.expiresAfter(Duration.ofHours(1));
@@ -260,6 +262,7 @@ class PurgeTest {
     }
 
     @Test
+    @Tag("deep")
     void nonOwner_votesToo() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);

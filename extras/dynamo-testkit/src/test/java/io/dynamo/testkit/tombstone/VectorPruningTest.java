@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Version-vector entries of ended incarnations are pruned only when it is proven that no version needs them. */
@@ -167,6 +168,7 @@ class VectorPruningTest {
     }
 
     @Test
+    @Tag("deep")
     void downMember_blocksPruning_andIsNamed() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
