@@ -9,6 +9,7 @@ import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.Library;
 import io.dynamo.spi.Address;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -217,6 +218,9 @@ final class FailoverCall<Q, A> {
     private ReplicaAnswer answer(Address node, Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         String detail = status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription());
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            detail += " (this client has version " + Library.VERSION + ")";
+        }
         return new ReplicaAnswer(
                 node.host() + ":" + node.port(),
                 status.getCode() == Status.Code.DEADLINE_EXCEEDED

@@ -31,6 +31,7 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteId;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.Library;
 import io.dynamo.internal.WriteWindow;
 import io.dynamo.transport.grpc.CapturedLog;
 import io.grpc.Grpc;
@@ -53,6 +54,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a client tries one node after another, with simulated nodes whose behavior each test scripts. */
@@ -82,6 +84,15 @@ class FailoverCallIT {
 
     private Store<String> store() {
         return client.store("s", Codec.utf8(), Reconciler.siblings());
+    }
+
+    /** The scripted nodes have no service for operators. */
+    @Test
+    void callThatTheNodesLack_isNotApplied_andNamesTheVersionOfTheClient() {
+        assertThatThrownBy(() -> client.admin().status().toCompletableFuture().join())
+                .cause()
+                .hasFieldOrPropertyWithValue("outcome", Outcome.NOT_APPLIED)
+                .hasMessageContainingAll("dynamo.v1.Admin/Status", "this client has version " + Library.VERSION);
     }
 
     @Test
@@ -119,6 +130,7 @@ class FailoverCallIT {
     }
 
     @Test
+    @Tag("deep")
     void refusal_doesNotEndAPendingAttempt() {
         nodes.get(0).answer(Answer.AFTER_THE_OTHERS);
         nodes.get(1).answer(Answer.OVERLOADED);
@@ -255,6 +267,7 @@ class FailoverCallIT {
     }
 
     @Test
+    @Tag("deep")
     void everyNodeSilent_endsInTime_unknownForAWrite_notAppliedForARead() {
         nodes.forEach(node -> node.answer(Answer.SILENCE));
         assertThatThrownBy(() -> store().put("k", "v", Context.none(), SOON))

@@ -31,6 +31,7 @@ import io.dynamo.client.proto.WriteId;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.Library;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the gRPC service with a client that uses only its schema, as one in another language would. */
@@ -158,6 +160,7 @@ class KeyValueServiceIT {
     }
 
     @Test
+    @Tag("deep")
     void keys_comePageByPage_eachOnce_fromAnyNode() {
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 700; i++) {
@@ -271,6 +274,7 @@ class KeyValueServiceIT {
     }
 
     @Test
+    @Tag("deep")
     void missingNodes_appearInHealthAndInFailures() {
         try (Clusters two = Clusters.open(2, "quorum.n", "2", "quorum.w", "2", "request.timeout", "300ms")) {
             ManagedChannel channel = two.channel("a");
@@ -402,7 +406,9 @@ class KeyValueServiceIT {
                                         .build()))
                         .isInstanceOfSatisfying(
                                 StatusRuntimeException.class,
-                                e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED));
+                                e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED))
+                        .hasMessageContaining("runs version " + Library.VERSION
+                                + " and does not offer dynamo.v1.KeyValue/Get: update the node");
             } finally {
                 channel.shutdownNow();
             }

@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.SeedProbe;
 import io.dynamo.spi.Address;
 import java.util.Comparator;
@@ -75,6 +76,10 @@ final class Founding {
             return "the seeds have the ids " + ids + ": give each node its own node.id";
         }
         for (Answer answer : answers.values()) {
+            int protocol = answer.probe().node().protocol();
+            if (protocol != Handshake.PROTOCOL) {
+                return "node " + answer.id() + ": " + SharedSettings.otherProtocol(protocol);
+            }
             if (!answer.probe().seeds().equals(seeds())) {
                 return "cluster.seeds = " + seeds() + " here, "
                         + ForeignText.shown(answer.probe().seeds()) + " on node " + answer.id()

@@ -118,6 +118,9 @@ final class JoinRequestHandler {
         if (!JoinProof.isOf(cluster, from, request.proof())) {
             return "it has another cluster.secret";
         }
+        if (request.protocol() != Handshake.PROTOCOL) {
+            return SharedSettings.otherProtocol(request.protocol());
+        }
         List<String> differences = SharedSettings.differences(agreed, request.settings(), current);
         if (!differences.isEmpty()) {
             return "different configuration: " + String.join("; ", differences);

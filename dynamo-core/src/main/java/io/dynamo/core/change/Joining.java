@@ -169,6 +169,7 @@ public final class Joining implements Transport.Receiver {
         NodeSettings.Member self = settings.self();
         return new JoinRequest(
                 cluster,
+                Handshake.PROTOCOL,
                 self.address(),
                 self.weight(),
                 self.zone(),

@@ -271,6 +271,7 @@ final class MembershipCodec {
     private static Wire.JoinRequest.Builder encode(JoinRequest join) {
         return Wire.JoinRequest.newBuilder()
                 .setCluster(join.cluster())
+                .setProtocol(join.protocol())
                 .setHost(join.address().host())
                 .setPort(join.address().port())
                 .setWeight(join.weight())
@@ -284,6 +285,7 @@ final class MembershipCodec {
     private static JoinRequest decode(Wire.JoinRequest in) {
         return new JoinRequest(
                 checked("cluster", in.getCluster()),
+                in.getProtocol(),
                 address(in.getHost(), in.getPort()),
                 in.getWeight(),
                 checked("zone", in.getZone()),

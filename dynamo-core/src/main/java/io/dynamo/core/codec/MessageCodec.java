@@ -54,7 +54,7 @@ final class MessageCodec {
         Wire.Envelope in = parse(bytes);
         Row row = BY_FIELD.get(in.getMessageCase());
         if (row == null) {
-            throw new IllegalArgumentException("unknown kind of message; the sender runs a newer version");
+            throw new UnknownMessageException(in.getFrom());
         }
         return new Envelope(
                 in.getFrom(),

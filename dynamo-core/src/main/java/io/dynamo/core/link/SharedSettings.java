@@ -38,11 +38,15 @@ public final class SharedSettings {
         return list;
     }
 
+    /** Returns why a node that speaks another protocol is refused. */
+    public static String otherProtocol(int protocol) {
+        return "message version " + Handshake.PROTOCOL + " here, " + protocol + " there: update the older node";
+    }
+
     /** Returns why two nodes cannot link by their settings; empty if they can. */
     public static String difference(List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
         if (handshake.protocol() != Handshake.PROTOCOL) {
-            return "message version " + Handshake.PROTOCOL + " here, " + handshake.protocol()
-                    + " there: update the older node";
+            return otherProtocol(handshake.protocol());
         }
         if (handshake.state().isLinked()) {
             // They were compared when the link was made, and a node keeps its settings until it stops.

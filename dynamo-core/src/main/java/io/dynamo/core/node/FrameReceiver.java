@@ -2,11 +2,14 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.codec.MessageFrame;
+import io.dynamo.core.codec.UnknownMessageException;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.internal.Library;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class FrameReceiver implements Transport.Receiver {
     private final String id;
     private final Predicate<String> isPeer;
     private final Consumer<Envelope> next;
+    private final AtomicBoolean hasMetNewerVersion = new AtomicBoolean();
 
     /** {@code isPeer} returns whether a node id is that of another member. */
     FrameReceiver(String id, Predicate<String> isPeer, Consumer<Envelope> next) {
@@ -59,6 +63,15 @@ final class FrameReceiver implements Transport.Receiver {
     private @Nullable Envelope open(Frame frame) {
         try {
             return MessageFrame.open(frame);
+        } catch (UnknownMessageException e) {
+            if (isPeer.test(e.from()) && !hasMetNewerVersion.getAndSet(true)) {
+                LOG.warn(
+                        "node {} runs version {}, and ignores messages of node {} that it does not know: update it",
+                        id,
+                        Library.VERSION,
+                        e.from());
+            }
+            return null;
         } catch (IllegalArgumentException e) {
             LOG.debug("node {}: dropped a malformed frame: {}", id, ForeignText.shown(String.valueOf(e.getMessage())));
             return null;

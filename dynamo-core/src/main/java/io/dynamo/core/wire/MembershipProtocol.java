@@ -234,6 +234,7 @@ public final class MembershipProtocol {
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record JoinRequest(
             String cluster,
+            int protocol,
             Address address,
             int weight,
             String zone,

@@ -189,6 +189,7 @@ class MessageCodecTest {
                 new BallotResponse(7, 300, true, 301, 5, new byte[] {1, 2}),
                 new JoinRequest(
                         "shop",
+                        14,
                         new Address("host", 7101),
                         2,
                         "z",
@@ -198,7 +199,7 @@ class MessageCodecTest {
                         List.of("a", "b")),
                 new SeedProbe(
                         new JoinRequest(
-                                "shop", new Address("host", 7101), 1, "", List.of(), 7, new byte[] {1}, List.of()),
+                                "shop", 14, new Address("host", 7101), 1, "", List.of(), 7, new byte[] {1}, List.of()),
                         "[host:7101]",
                         "host:7101",
                         true),

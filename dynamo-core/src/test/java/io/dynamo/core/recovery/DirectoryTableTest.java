@@ -3,13 +3,10 @@ package io.dynamo.core.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.core.Golden;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +16,6 @@ import org.junit.jupiter.api.Test;
 /** The table of data directories, and its format on disk. */
 class DirectoryTableTest {
 
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "member-table.hex");
     private static final DirectoryId ONE = new DirectoryId(1, 2);
     private static final DirectoryId TWO = new DirectoryId(-1, 4);
     private static final DirectoryId THREE = new DirectoryId(5, 6);
@@ -90,14 +86,8 @@ class DirectoryTableTest {
     }
 
     @Test
-    void table_matchesItsGoldenBytes() throws IOException {
-        String hex = HexFormat.of().formatHex(DirectoryTableCodec.encode(sample())) + "\n";
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(GOLDEN, hex);
-        }
-        assertThat(Files.readString(GOLDEN))
-                .as("bytes on disk and on the wire; a change needs a new format")
-                .isEqualTo(hex);
+    void table_matchesItsGoldenBytes() {
+        Golden.check("member-table", DirectoryTableCodec.encode(sample()));
         assertThat(sample().digest())
                 .isEqualTo(DirectoryTableCodec.decode(DirectoryTableCodec.encode(sample()))
                         .digest());

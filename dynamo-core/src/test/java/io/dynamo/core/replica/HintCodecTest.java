@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
+import io.dynamo.core.Golden;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -11,19 +12,14 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.StorageException;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The format of hints never changes: a node may be updated before it has delivered them. */
 class HintCodecTest {
 
-    private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "hint.hex");
     private static final StoredKey KEY = StoredKey.of("carts", "cart-1".getBytes(StandardCharsets.UTF_8), 16);
     private static final Actor ACTOR = new Actor(1, 2, 3);
     private static final Dot DOT = new Dot(ACTOR, 5);
@@ -36,14 +32,13 @@ class HintCodecTest {
     }
 
     @Test
-    void hint_matchesItsGoldenBytes() throws IOException {
-        String hex = HexFormat.of().formatHex(HintCodec.encode(sample())) + "\n";
-        if (Boolean.getBoolean("golden.write")) {
-            Files.writeString(GOLDEN, hex);
-        }
-        assertThat(Files.readString(GOLDEN))
-                .as("bytes on disk; a change needs a new format")
-                .isEqualTo(hex);
+    void hint_matchesItsGoldenBytes() {
+        Golden.check("hint", HintCodec.encode(sample()));
+    }
+
+    @Test
+    void record_matchesItsGoldenBytes() {
+        Golden.check("record", RecordCodec.encode(new StoredRecord(SET, ACTOR)));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.core.Golden;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
@@ -117,6 +118,19 @@ class ClusterStateTest {
 
     private static BitSet takenByNewMember(ClusterState state) {
         return state.join(member("g")).latest().storedBy("g", 1);
+    }
+
+    @Test
+    void state_duringAJoinAfterALeave_matchesItsGoldenBytes() {
+        ClusterState state = THREE.withStores(Map.of("carts", 2))
+                .leave("b")
+                .advance()
+                .advance()
+                .join(new Member("d", new Address("host", 7101), 2, "z", Standing.JOINED, 77));
+
+        byte[] golden = Golden.check("cluster-state", ClusterStateCodec.encode(state));
+
+        assertThat(ClusterStateCodec.decode(golden).digest()).isEqualTo(state.digest());
     }
 
     @Test

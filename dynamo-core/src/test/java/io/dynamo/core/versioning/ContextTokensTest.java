@@ -7,6 +7,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.Outcome;
 import io.dynamo.core.Cases;
+import io.dynamo.core.Golden;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -59,10 +60,8 @@ class ContextTokensTest {
 
     @Test
     void token_matchesItsGoldenBytes() {
-        byte[] golden = VersionSetCodecTest.golden("context-token");
-        assertThat(HexFormat.of()
-                        .formatHex(TOKENS.context("carts", KEY, SEEN, 77).toBytes()))
-                .isEqualTo(HexFormat.of().formatHex(golden));
+        byte[] golden = Golden.check(
+                "context-token", TOKENS.context("carts", KEY, SEEN, 77).toBytes());
         assertThat(TOKENS.open(Context.ofBytes(golden), "carts", KEY).causal()).isEqualTo(SEEN);
     }
 

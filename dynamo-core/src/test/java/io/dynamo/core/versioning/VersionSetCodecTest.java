@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.dynamo.core.Golden;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,19 +25,15 @@ class VersionSetCodecTest {
     @ParameterizedTest
     @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "largest-numbers"})
     void set_matchesItsGoldenBytes(String name) {
-        byte[] golden = golden("version-set-" + name);
         VersionSet set = goldenSets(name);
-        assertThat(HexFormat.of().formatHex(set.encoded()))
-                .isEqualTo(HexFormat.of().formatHex(golden));
+        byte[] golden = Golden.check("version-set-" + name, set.encoded());
         assertThat(VersionSetCodec.decode(golden)).isEqualTo(set);
     }
 
     @Test
     void context_matchesItsGoldenBytes() {
-        byte[] golden = golden("causal-context");
         CausalContext context = goldenSets("siblings-and-gaps").context();
-        assertThat(HexFormat.of().formatHex(VersionSetCodec.encode(context)))
-                .isEqualTo(HexFormat.of().formatHex(golden));
+        byte[] golden = Golden.check("causal-context", VersionSetCodec.encode(context));
         assertThat(VersionSetCodec.decodeContext(golden)).isEqualTo(context);
     }
 
@@ -69,15 +63,6 @@ class VersionSetCodecTest {
                                 (byte[]) null)));
             default -> throw new IllegalArgumentException(name);
         };
-    }
-
-    static byte[] golden(String name) {
-        try (InputStream in = VersionSetCodecTest.class.getResourceAsStream("/golden/" + name + ".hex")) {
-            String hex = new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-            return HexFormat.of().parseHex(hex.replaceAll("\\s", ""));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** An actor without a dot would be a second form of the same set: replicas that agree would look different. */

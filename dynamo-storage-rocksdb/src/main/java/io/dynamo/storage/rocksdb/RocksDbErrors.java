@@ -44,6 +44,9 @@ final class RocksDbErrors {
         if (text.contains("Permission denied") || text.contains("Read-only file system")) {
             return NOT_PERMITTED;
         }
+        if (text.contains("Column families not opened")) {
+            return "; a newer version has written this directory: start that version, or use an empty directory";
+        }
         if (text.contains("/LOCK")) {
             return "; another engine or process has this directory open: close it, or choose another"
                     + " storage.rocksdb.path";

@@ -62,7 +62,8 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
             return "it did not send its cluster, node id and protocol";
         }
         if (!version.equals(Integer.toString(PROTOCOL))) {
-            return "it speaks transport protocol " + shown(version) + ", node " + own.node() + " speaks " + PROTOCOL;
+            return "it speaks transport protocol " + shown(version) + ", node " + own.node() + " speaks " + PROTOCOL
+                    + ": update the older node";
         }
         if (!cluster.equals(own.cluster())) {
             return "it belongs to cluster \"" + shown(cluster) + "\", node " + own.node() + " to cluster \""

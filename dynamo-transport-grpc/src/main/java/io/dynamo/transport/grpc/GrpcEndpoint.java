@@ -192,6 +192,7 @@ final class GrpcEndpoint {
                         new InetSocketAddress(settings.bind(), settings.port()), credentials.server())
                 .directExecutor()
                 .addTransportFilter(access)
+                .fallbackHandlerRegistry(new UnknownCalls())
                 .addService(ServerInterceptors.intercept(
                         ServerServiceDefinition.builder(frameStreamService.service())
                                 .addMethod(frameStreamService.frames(), frames)

@@ -42,6 +42,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class GrpcTransportIT {
@@ -66,10 +68,11 @@ class GrpcTransportIT {
         }
     }
 
-    @Test
-    void peer_ofAnotherProtocol_isRefusedAndBothSidesSayWhyOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void peer_ofAnotherProtocol_isRefusedAndBothSidesSayWhyOnce(int protocol) {
         try (CapturedLog log = new CapturedLog();
-                GrpcTransport next = new GrpcTransport(GrpcTransports.settings(), new Identity("red", "a"), 2);
+                GrpcTransport next = new GrpcTransport(GrpcTransports.settings(), new Identity("red", "a"), protocol);
                 GrpcTransport now = GrpcTransports.open("red", "b")) {
             Traffic traffic = new Traffic();
             next.start(frame -> {});
@@ -77,7 +80,9 @@ class GrpcTransportIT {
             traffic.neverArrivesFrom(next, to, () -> log.warnings().size() >= 2);
             assertThat(log.warnings())
                     .hasSize(2)
-                    .allSatisfy(line -> assertThat(line).contains("it speaks transport protocol 2, node b speaks 1"));
+                    .allSatisfy(line -> assertThat(line)
+                            .contains("it speaks transport protocol " + protocol
+                                    + ", node b speaks 1: update the older node"));
         }
     }
 

@@ -3,7 +3,7 @@ package io.dynamo.server;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
-import io.dynamo.core.embedded.ThisJvm;
+import io.dynamo.internal.Library;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class Main {
                 // A key may begin with @.
                 .setExpandAtFiles(false)
                 .setExecutionExceptionHandler(Main::report);
-        dynamo.getCommandSpec().version("dynamo " + ThisJvm.version());
+        dynamo.getCommandSpec().version("dynamo " + Library.VERSION);
         dynamo.getHelpSectionMap()
                 .put(
                         UsageMessageSpec.SECTION_KEY_COMMAND_LIST,

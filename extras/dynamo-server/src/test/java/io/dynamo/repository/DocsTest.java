@@ -2,6 +2,7 @@ package io.dynamo.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.internal.Library;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,13 +139,13 @@ class DocsTest {
     }
 
     @Test
-    void dependency_inAnyDocument_hasTheVersionOfTheBuild() {
+    void version_ofThePomTheCodeAndEveryDocument_isTheSame() {
         Pattern version = Pattern.compile("<artifactId>dynamo-[\\w-]+</artifactId>\\s*<version>([^<$]+)</version>");
         Stream<String> versions = Stream.concat(Stream.of(document("pom.xml")), documents().stream())
                 .flatMap(file -> version.matcher(Repository.read(file)).results())
                 .map(found -> found.group(1));
 
-        assertThat(versions.distinct()).hasSize(1);
+        assertThat(versions).hasSizeGreaterThan(1).containsOnly(Library.VERSION);
     }
 
     @Test

@@ -38,7 +38,7 @@ class StrangersJoinTest {
         try (TestCluster cluster = TestCluster.of(1)) {
             Transport stranger = cluster.network.transport("x", PORT);
             Address address = stranger.start(frame -> answers++);
-            JoinRequest request = new JoinRequest("other", address, 1, "", List.of(), 0, new byte[0], List.of());
+            JoinRequest request = new JoinRequest("other", 0, address, 1, "", List.of(), 0, new byte[0], List.of());
             for (int i = 0; i < 30; i++) {
                 stranger.send(
                         new Address("test", TestCluster.FIRST_PORT), new MessageFrame(new Envelope("x", request)));

@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node refuses a data directory of another node or cluster, and members refuse nodes of another cluster or
@@ -122,15 +123,17 @@ class IdentityTest {
         }
     }
 
-    @Test
-    void directoryOfAnotherFormat_isRefusedWithBothValues() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 99})
+    void directoryOfAnotherFormat_isRefusedWithBothValues(int format) {
         try (TestCluster cluster = TestCluster.of(1)) {
             cluster.kill("a");
-            changeIdentity(cluster, "format=2", "format=1");
+            changeIdentity(cluster, "format=2", "format=" + format);
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("the data directory has format 1; allowed: 2");
+                    .hasMessageContaining("the data directory has format " + format
+                            + "; allowed: 2. Start the version that wrote it");
         }
     }
 

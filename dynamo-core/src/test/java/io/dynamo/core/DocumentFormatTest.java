@@ -1,0 +1,30 @@
+package io.dynamo.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
+import org.junit.jupiter.api.Test;
+
+/** Documents are encoded by clients and by nodes, which may have different versions. */
+class DocumentFormatTest {
+    @Test
+    void document_ofConcurrentWriters_matchesItsGoldenBytes() {
+        Document first = written(
+                Document.EMPTY.set("/name", "Alice").set("/title", "none").add("/coins", 5), 1);
+        Document left = written(first.remove("/title").add("/coins", -2), 2);
+        Document right =
+                written(first.set(Document.path("/badges", "founder"), "true").add("/coins", 300), 3);
+        Document merged = Document.RECONCILER.merge(left, right);
+
+        byte[] golden = Golden.check("document", Document.CODEC.encode(merged));
+
+        assertThat(Document.CODEC.decode(golden)).isEqualTo(merged);
+        assertThat(merged.sum("/coins")).isEqualTo(303);
+    }
+
+    private static Document written(Document document, int writer) {
+        return document.stamp(new WriteId(1_700_000_000_000L + writer, writer), null)
+                .document();
+    }
+}

@@ -1,0 +1,25 @@
+package io.dynamo.transport.grpc;
+
+import io.dynamo.internal.Library;
+import io.dynamo.transport.grpc.proto.PipeGrpc;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a call that this node lacks, and names the node's version. A newer client may make such a call. */
+final class UnknownCalls extends HandlerRegistry {
+    @Override
+    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+        Status refusal = Status.UNIMPLEMENTED.withDescription("this node runs version " + Library.VERSION
+                + " and does not offer " + FrameStreamService.shown(name)
+                + ": update the node, unless transport.grpc.clients is false");
+        // Any descriptor will do, as no message is read or written.
+        return ServerMethodDefinition.create(PipeGrpc.getFramesMethod(), (call, headers) -> {
+            call.close(refusal, new Metadata());
+            return new ServerCall.Listener<>() {};
+        });
+    }
+}
