@@ -795,7 +795,7 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <excludePackageNames>io.dynamo.internal</excludePackageNames>
+              <excludePackageNames>io.dynamo.internal:io.dynamo.core.*:io.dynamo.dashboard.*:*.proto</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -9,6 +9,7 @@ module io.dynamo.core {
     requires typesafe.config;
     requires static micrometer.core;
 
+    exports io.dynamo.metrics;
     exports io.dynamo.core.antientropy to
             io.dynamo.testkit;
     exports io.dynamo.core.codec to
@@ -18,7 +19,6 @@ module io.dynamo.core {
     exports io.dynamo.core.coordinator to
             io.dynamo.testkit;
     exports io.dynamo.core.embedded to
-            io.dynamo.spring,
             io.dynamo.testkit;
     exports io.dynamo.core.merkle to
             io.dynamo.testkit;

@@ -179,18 +179,18 @@ public final class EmbeddedNode implements DynamoNode {
     }
 
     /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
-    Map<String, Integer> purgeBlocked() {
+    public Map<String, Integer> purgeBlocked() {
         return core.purgeBlocked();
     }
 
     /** Returns the ids of the other members. */
-    List<String> members() {
+    public List<String> members() {
         return core.membership().state().currentIds().stream()
                 .filter(member -> !member.equals(id()))
                 .toList();
     }
 
-    NodeRuntime runtime() {
+    public NodeRuntime runtime() {
         return core.runtime();
     }
 

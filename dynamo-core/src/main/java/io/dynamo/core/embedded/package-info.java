@@ -1,5 +1,5 @@
 /**
- * Opens and closes nodes and local clusters, and exports their metrics.
+ * Opens and closes nodes and local clusters.
  *
  * <p>May use all packages of core. Applications use {@code io.dynamo.api}; the public classes here
  * serve tests, and programs with a runtime of their own. Thread: the caller's; opening and closing block.

@@ -76,7 +76,11 @@ class GoldenDirectoryIT {
             notes(node).delete("deleted");
             notes(node).put("{alice}1", "lasting", Option.expiresAt(Instant.parse("9000-01-01T00:00:00Z")));
             flags(node).put("mode", "on");
-            players(node).update("alice", none -> Optional.of(Document.EMPTY.set("/name", "Alice").add("/coins", 5)));
+            players(node)
+                    .update(
+                            "alice",
+                            none -> Optional.of(
+                                    Document.EMPTY.set("/name", "Alice").add("/coins", 5)));
         }
         return directory;
     }

@@ -41,9 +41,10 @@ class ModulePathIT {
                         "io.dynamo.api",
                         "io.dynamo.api.cart",
                         "io.dynamo.api.document",
-                        "io.dynamo.client",
                         "io.dynamo.backup",
+                        "io.dynamo.client",
                         "io.dynamo.json",
+                        "io.dynamo.metrics",
                         "io.dynamo.spi");
     }
 

@@ -3,7 +3,7 @@ package io.dynamo.spring;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.core.embedded.NodeMetrics;
+import io.dynamo.metrics.NodeMetrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,7 +1,7 @@
 package io.dynamo.examples.cart;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.core.embedded.NodeMetrics;
+import io.dynamo.metrics.NodeMetrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;

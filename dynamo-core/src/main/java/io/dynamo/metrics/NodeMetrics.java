@@ -1,8 +1,9 @@
-package io.dynamo.core.embedded;
+package io.dynamo.metrics;
 
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.RecoveryProgress;
+import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.metrics.NodeStats.Figures;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -21,6 +22,7 @@ import java.util.function.ToDoubleFunction;
  * Exports the figures of a node as Micrometer meters; needs {@code micrometer-core} on the class path. Every meter has
  * the tag {@code node}. The figures of the storage engine are gauges named {@code dynamo.storage.…}.
  */
+@SuppressWarnings("exports") // Micrometer is optional: an application that uses this class requires it as well.
 public final class NodeMetrics implements MeterBinder {
 
     private static final long MEMBERS_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);

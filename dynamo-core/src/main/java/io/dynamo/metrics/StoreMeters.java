@@ -1,4 +1,4 @@
-package io.dynamo.core.embedded;
+package io.dynamo.metrics;
 
 import io.dynamo.core.metrics.RequestObserver;
 import io.micrometer.core.instrument.Counter;

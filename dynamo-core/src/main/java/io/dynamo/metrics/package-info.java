@@ -1,0 +1,5 @@
+/** Binds the figures of a node to Micrometer. May use all packages of core. Thread: any. */
+@NullMarked
+package io.dynamo.metrics;
+
+import org.jspecify.annotations.NullMarked;
