@@ -507,6 +507,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>${test.jvm} ${it.jit}</argLine>
+          <!-- So that the longest test, ContainersIT, does not begin last. -->
+          <runOrder>alphabetical</runOrder>
           <groups>${test.tags}</groups>
           <forkCount>2</forkCount>
           <useModulePath>false</useModulePath>

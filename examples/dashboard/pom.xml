@@ -89,13 +89,6 @@
     <finalName>dashboard</finalName>
     <plugins>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- RandomUserIT takes as long as all others together, so it must not begin last. -->
-          <runOrder>alphabetical</runOrder>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
       </plugin>
       <plugin>

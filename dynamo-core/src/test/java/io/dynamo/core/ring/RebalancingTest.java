@@ -157,6 +157,7 @@ class RebalancingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
+    @Tag("deep")
     void leave_fromAGrownCluster_copiesLittleMoreThanTheOldShare(int zones) {
         Placement placement = Placement.of(inTurn(3, zones), PARTITIONS);
         for (int nodes = 4; nodes <= 16; nodes++) {

@@ -154,6 +154,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("deep")
     void memberDiesHalfWay_fails_andWhatWasWrittenCannotBeRestored() throws IOException {
         try (LocalCluster cluster = cluster(3);
                 OutputStream out = Files.newOutputStream(file)) {

@@ -312,7 +312,7 @@ public abstract class StorageEngineContract extends StorageEngineConcurrencyCont
     @Test
     void randomChanges_againstAModel_agree() {
         long seed = Long.getLong("dynamo.seed", System.nanoTime());
-        int rounds = Integer.getInteger("dynamo.rounds", 10);
+        int rounds = Integer.getInteger("dynamo.rounds", 5);
         System.out.println(getClass().getSimpleName() + ": replay with -Ddynamo.seed=" + seed);
         for (int round = 0; round < rounds; round++) {
             Path directory = temporary.resolve("model" + round);

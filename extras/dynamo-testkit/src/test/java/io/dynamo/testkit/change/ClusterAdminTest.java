@@ -168,6 +168,7 @@ class ClusterAdminTest {
     }
 
     @Test
+    @Tag("deep")
     void leave_throughTheLeavingNode_returnsTheRemainingMembers() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             Membership left = cluster.node("c")
@@ -197,6 +198,7 @@ class ClusterAdminTest {
     }
 
     @Test
+    @Tag("deep")
     void join_waitsForTheNewNode_andEndsWhenItHasItsData() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             CompletableFuture<Membership> joined =

@@ -212,6 +212,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("deep")
     void largePartition_isEstimated() {
         int keys = 24_000;
         try (LocalCluster cluster = DynamoNode.local(1, DynamoConfig.empty().with("cluster.partitions", 2))) {

@@ -45,6 +45,7 @@ class ForwardedWriteTest {
 
     @ParameterizedTest
     @CsvSource({"things, 1, 500", "things, 2, 1500", "latest, 1, 500", "latest, 2, 1500"})
+    @Tag("deep")
     void lateFrame_resurrectsNoReplacedValue(String store, int w, int millis) {
         assertTakesEffectOnce(
                 store, w, (cluster, client, owner) -> cluster.clog(client, owner, Duration.ofMillis(millis)));

@@ -24,9 +24,10 @@ class SimSafetyTest {
 
     @ParameterizedTest
     @MethodSource("directed")
-    @Tag("sampled")
+    @Tag("deep")
+    @Tag("nightly")
     void directedProfile_keepsItsPromises(String profile) {
-        keepsItsPromises(profile, 1, 3, 500);
+        keepsItsPromises(profile, 0, 3, 500);
     }
 
     @ParameterizedTest

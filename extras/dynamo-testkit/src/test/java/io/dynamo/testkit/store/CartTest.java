@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -135,6 +136,7 @@ class CartTest {
 
     @Test
     @Timeout(300)
+    @Tag("deep")
     void update_64ThreadsThreeNodes_nothingLost() throws InterruptedException, ExecutionException {
         try (LocalCluster cluster = DynamoNode.local(3, PATIENT)) {
             List<Store<AddWinsCart>> stores = new ArrayList<>();

@@ -238,6 +238,7 @@ class PurgeTest {
     }
 
     @Test
+    @Tag("deep")
     void downMember_blocksPurge_andIsNamed() {
         try (TestCluster cluster = cluster(3)) {
             String asker = firstOwner(cluster, "k");
@@ -420,6 +421,7 @@ class PurgeTest {
     }
 
     @Test
+    @Tag("deep")
     void purgingOff_keepsTombstones_butStillVotes() {
         try (TestCluster cluster =
                 TestCluster.of(3, "anti-entropy.interval", "1h", "tombstones.purge-interval", "off")) {
