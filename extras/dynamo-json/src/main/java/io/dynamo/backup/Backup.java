@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionException;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +87,7 @@ public final class Backup {
         return this;
     }
 
-    /** Takes all that the cluster gives. By default a backup rests most of the time, so that other requests stay fast. */
+    /** Takes all that the cluster gives. By default a backup does so only while the cluster serves nobody else. */
     public Backup fullSpeed() {
         isFullSpeed = true;
         return this;
@@ -146,7 +145,7 @@ public final class Backup {
     }
 
     private final class Run {
-        private final Pace pace = new Pace(patience, isFullSpeed);
+        private final Pace pace = new Pace(dynamo, patience, isFullSpeed);
         private Optional<Instant> completeBefore = Optional.empty();
         private long keys;
         private long total;
@@ -180,7 +179,7 @@ public final class Backup {
             Instant start = Instant.now();
             while (true) {
                 Instant asked = Instant.now();
-                ClusterStatus status = status();
+                ClusterStatus status = pace.status();
                 List<String> unknown = new ArrayList<>(status.silent());
                 status.nodes().stream().filter(NodeStatus::isCountingHints).forEach(node -> unknown.add(node.id()));
                 Instant time = status.nodes().stream()
@@ -204,14 +203,6 @@ public final class Backup {
 
         private static String waitingFor(List<String> members) {
             return members.isEmpty() ? "hints to be handed off" : "member " + String.join(", ", members);
-        }
-
-        private ClusterStatus status() {
-            try {
-                return dynamo.admin().status().toCompletableFuture().join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : e;
-            }
         }
 
         private Map<String, StoreMode> stores(ClusterStatus status) {
@@ -243,7 +234,7 @@ public final class Backup {
                         writer.write(new SavedKey(name, entry.key(), SavedKey.values(entry.read())));
                         last = entry.key();
                         listener.accept(new Progress("saving " + name, ++keys, total));
-                        pace.advance();
+                        pace.advanceAndRest();
                     }
                     pace.advance();
                     return;

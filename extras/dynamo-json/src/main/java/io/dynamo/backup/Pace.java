@@ -1,30 +1,41 @@
 package io.dynamo.backup;
 
+import io.dynamo.api.ClusterStatus;
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Leaves the cluster to the application most of the time, and waits for it when it cannot serve. Thread: one. */
+/** Finds out whether the cluster serves others too, and waits for it when it cannot serve. Thread: one. */
 final class Pace {
-    private static final int REST_PER_WORK = 4;
-    private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long LISTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int WORK_PER_LISTENING = 20;
+    private static final int REST_PER_WORK = 9;
+    private static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final Dynamo dynamo;
     private final Duration patience;
     private final boolean isFullSpeed;
-    private long restedNanos = System.nanoTime();
+    private boolean isShared;
+    private long wokeNanos = System.nanoTime();
+    // A job that ends at once need not listen.
+    private long listenNanos = wokeNanos + 2 * LISTEN_NANOS;
     private long failedNanos;
     private boolean isFailing;
 
-    Pace(Duration patience, boolean isFullSpeed) {
+    Pace(Dynamo dynamo, Duration patience, boolean isFullSpeed) {
+        this.dynamo = dynamo;
         this.patience = patience;
         this.isFullSpeed = isFullSpeed;
+        this.isShared = !isFullSpeed;
     }
 
     static Duration checked(Duration patience) {
@@ -40,13 +51,51 @@ final class Pace {
                 || failure instanceof OverloadedException;
     }
 
-    /** Notes a success, and rests in proportion to the work since the last rest. So a busy cluster gets longer rests. */
+    ClusterStatus status() {
+        try {
+            return dynamo.admin().status().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Returns whether others have sent requests when this job last listened. */
+    boolean isShared() {
+        return isShared;
+    }
+
+    /** Notes a success, while no request of this job is running. Now and then it listens for those of others. */
     void advance() throws InterruptedIOException {
-        long workedNanos = System.nanoTime() - restedNanos;
-        if (!isFullSpeed && workedNanos >= WORK_NANOS) {
+        stopIfInterrupted();
+        isFailing = false;
+        long startNanos = System.nanoTime();
+        if (!isFullSpeed && startNanos - listenNanos >= 0) {
+            long before = requests();
+            sleep(LISTEN_NANOS);
+            isShared = requests() != before;
+            wokeNanos = System.nanoTime();
+            listenNanos = wokeNanos + (wokeNanos - startNanos) * WORK_PER_LISTENING;
+        }
+    }
+
+    /** Returns the number of requests that the members have served; 0 while none answers. */
+    private long requests() {
+        try {
+            return status().nodes().stream()
+                    .mapToLong(node -> node.requests().reads() + node.requests().writes())
+                    .sum();
+        } catch (DynamoException e) {
+            return 0;
+        }
+    }
+
+    /** Notes a success of a scan. In a shared cluster it rests in proportion to its work, so longer if that is busy. */
+    void advanceAndRest() throws InterruptedIOException {
+        advance();
+        long workedNanos = System.nanoTime() - wokeNanos;
+        if (isShared && workedNanos >= WORK_NANOS_MIN) {
             sleep(Math.min(workedNanos * REST_PER_WORK, REST_NANOS_MAX));
         }
-        isFailing = false;
     }
 
     /** Pauses before another attempt. Returns false instead if attempts have failed for too long. */
@@ -62,9 +111,13 @@ final class Pace {
 
     private void sleep(long nanos) throws InterruptedIOException {
         LockSupport.parkNanos(nanos);
+        stopIfInterrupted();
+        wokeNanos = System.nanoTime();
+    }
+
+    private static void stopIfInterrupted() throws InterruptedIOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted");
         }
-        restedNanos = System.nanoTime();
     }
 }

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: one at a time. Restoring blocks; an interrupt ends it with {@link InterruptedIOException}.
  */
 public final class Restore {
-    private static final int BATCH_KEYS = 16;
-    private static final int BATCH_KEYS_FULL_SPEED = 128;
+    private static final int BATCH_KEYS = 128;
+    private static final int BATCH_KEYS_SHARED = 2;
     private static final int BATCH_BYTES = 2 << 20;
 
     private final Path file;
@@ -187,7 +187,7 @@ public final class Restore {
 
     private final class Run {
         private final Dynamo dynamo;
-        private final Pace pace = new Pace(patience, isFullSpeed);
+        private final Pace pace;
         private final Map<Effect, Long> effects = new EnumMap<>(Effect.class);
         // By the name in the file. A dry run opens no store that the cluster lacks, since that would define it.
         private final Map<String, Store<byte[]>> targets = new TreeMap<>();
@@ -197,6 +197,7 @@ public final class Restore {
 
         Run(Dynamo dynamo) {
             this.dynamo = dynamo;
+            this.pace = new Pace(dynamo, patience, isFullSpeed);
         }
 
         Summary restore() throws IOException {
@@ -281,7 +282,7 @@ public final class Restore {
             }
             String name = target(saved.store()) + "/" + saved.key();
             if (batch.containsKey(name)
-                    || batch.size() == (isFullSpeed ? BATCH_KEYS_FULL_SPEED : BATCH_KEYS)
+                    || batch.size() >= (pace.isShared() ? BATCH_KEYS_SHARED : BATCH_KEYS)
                     || batchBytes >= BATCH_BYTES) {
                 flush();
             }
@@ -337,7 +338,7 @@ public final class Restore {
                         if (Math.floorMod(hash, shares) == share && Arrays.binarySearch(kept, hash) < 0) {
                             add(new SavedKey(target.getKey(), found, List.of()));
                         }
-                        pace.advance();
+                        pace.advanceAndRest();
                     }
                 } catch (QuorumException | OverloadedException e) {
                     throw stopped("while it listed the keys", e);

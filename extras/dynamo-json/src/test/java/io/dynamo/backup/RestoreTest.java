@@ -21,6 +21,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.StoreView;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -254,5 +255,21 @@ class RestoreTest {
     private void assertNothingWasWritten() {
         assertThat(node.admin().stores()).extracting(StoreView::name).containsExactly("carts", "lww-other");
         assertThat(Contents.of(node, "carts")).isEqualTo(CHANGED);
+    }
+
+    @Test
+    void interrupt_stopsTheRestore_andTheNextRunCompletesIt() throws IOException {
+        Restore restore = Restore.from(file).store("carts").as("monday");
+
+        assertThatThrownBy(() -> restore.onProgress(progress -> {
+                            if (progress.doing().equals("restoring")) {
+                                Thread.currentThread().interrupt();
+                            }
+                        })
+                        .into(node))
+                .isInstanceOf(InterruptedIOException.class);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(restore.onProgress(progress -> {}).into(node).keys()).containsKey(EQUAL);
+        assertThat(Contents.of(node, "monday")).isEqualTo(SAVED);
     }
 }

@@ -53,7 +53,7 @@ final class BackupCommand implements Callable<Integer> {
     @Option(names = "--degraded", description = "Goes on without members that are down; may miss recent writes.")
     private boolean mayDegrade;
 
-    @Option(names = "--full-speed", description = "Does not rest; other requests get slower.")
+    @Option(names = "--full-speed", description = "Does not slow down for other requests.")
     private boolean isFullSpeed;
 
     @Override

@@ -62,7 +62,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--hand-made", description = "Accepts lines without header, trailer and checksum.")
     private boolean isHandMade;
 
-    @Option(names = "--full-speed", description = "Does not rest; other requests get slower.")
+    @Option(names = "--full-speed", description = "Does not slow down for other requests.")
     private boolean isFullSpeed;
 
     @Override

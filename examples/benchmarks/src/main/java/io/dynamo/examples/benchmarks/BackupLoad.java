@@ -6,12 +6,14 @@ import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
 
 /** Measures the latency of a {@link PacedLoad} during backups and restores through a client, compared with quiet times. */
 public final class BackupLoad {
     private static final int PER_SECOND = 500;
+    private static final int REHEARSALS = 5;
     private static final int WARM_SECONDS = 30;
     private static final int QUIET_SECONDS = 10;
     private static final int BUSY_SECONDS_MAX = 600;
@@ -34,14 +36,25 @@ public final class BackupLoad {
                         cluster.node("a").admin().members().members().get(0).address())) {
             PacedLoad load = new PacedLoad(cluster, PER_SECOND);
             load.write(keys);
-            Backup.of(client).fullSpeed().writeTo(file);
-            Restore.from(file).store("load").as("rehearsal").fullSpeed().into(client);
+            for (int i = 0; i < REHEARSALS; i++) {
+                Backup.of(client).writeTo(file);
+            }
+            long startNanos = System.nanoTime();
+            Backup.of(client).writeTo(file);
+            long savedNanos = System.nanoTime();
+            Restore.from(file).store("load").as("rehearsal").into(client);
+            System.out.printf(
+                    Locale.ROOT,
+                    "without other load: backup %.0f, restore %.0f keys per second%n",
+                    keys * 1e9 / (savedNanos - startNanos),
+                    keys * 1e9 / (System.nanoTime() - savedNanos));
             load.phase("warm", WARM_SECONDS, () -> false);
             compare(
                     load,
                     "backup",
                     rounds,
-                    round -> new FutureTask<>(() -> Backup.of(client).writeTo(file)));
+                    round -> new FutureTask<>(
+                            () -> Backup.of(client).store("load").writeTo(file)));
             compare(
                     load,
                     "restore",
