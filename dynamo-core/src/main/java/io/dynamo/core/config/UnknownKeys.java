@@ -35,13 +35,16 @@ final class UnknownKeys {
     /** Returns the most similar known setting or section, with wildcards filled in from the unknown name. */
     static String nearest(String unknown) {
         String[] given = unknown.split("\\.", -1);
+        // In stores.durability the name of the store is missing: it is not a store called durability.
+        boolean endsInSetting = Schema.ALL.stream().anyMatch(one -> one.name().endsWith("." + given[given.length - 1]));
+        int names = endsInSetting ? given.length - 1 : given.length;
         Set<String> known = new LinkedHashSet<>();
         for (SettingDefinition<?> setting : Schema.ALL) {
             String[] parts = setting.name().split("\\.", -1);
             StringBuilder name = new StringBuilder();
             for (int i = 0; i < parts.length; i++) {
                 boolean wild = parts[i].equals("NAME") || parts[i].equals("INDEX");
-                boolean fill = wild && i < given.length && !given[i].isEmpty();
+                boolean fill = wild && i < names && !given[i].isEmpty();
                 name.append(i == 0 ? "" : ".").append(fill ? given[i] : parts[i]);
                 known.add(name.toString());
             }

@@ -371,4 +371,10 @@ final class SettingsReaderTest {
     private Map<String, Setting> file(String dynamo) throws IOException {
         return ConfigFiles.parse(Files.writeString(directory.resolve("dynamo.conf"), "dynamo {\n" + dynamo + "\n}\n"));
     }
+
+    @Test
+    void settingOfAStore_withoutTheNameOfTheStore_showsWhereTheNameGoes() {
+        assertThat(UnknownKeys.nearest("stores.durability")).isEqualTo("stores.NAME.durability");
+        assertThat(UnknownKeys.nearest("storage.durability")).isEqualTo("stores.NAME.durability");
+    }
 }
