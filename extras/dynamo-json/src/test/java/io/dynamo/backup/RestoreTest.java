@@ -13,23 +13,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreView;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -271,5 +284,31 @@ class RestoreTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(restore.onProgress(progress -> {}).into(node).keys()).containsKey(EQUAL);
         assertThat(Contents.of(node, "monday")).isEqualTo(SAVED);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void writeWhoseAnswerIsLost_isRetried_andDoesNotBecomeItsOwnSibling() {
+        List<WriteId> ids = new ArrayList<>();
+        InvocationHandler losesFirstAnswer =
+                (proxy, method, arguments) -> ((CompletionStage<?>) method.invoke(carts.async(), arguments))
+                        .thenApply(answer -> {
+                            if (answer instanceof WriteResult written && ids.add(written.id()) && ids.size() == 1) {
+                                throw new UnavailableException("lost", Outcome.UNKNOWN, written.id(), null);
+                            }
+                            return answer;
+                        });
+        AsyncStore<byte[]> store = (AsyncStore<byte[]>) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {AsyncStore.class}, losesFirstAnswer);
+        List<SavedKey.Value> values = Stream.of("1", "2")
+                .map(value -> new SavedKey.Value(ByteBuffer.wrap(bytes(value)), null))
+                .toList();
+        KeyRestore key = new KeyRestore(store, new SavedKey("carts", "deleted", values), false, false);
+
+        key.failed((DynamoException) catchThrowable(key.attempt()::join).getCause());
+        key.attempt().join();
+
+        assertThat(ids).hasSize(3).startsWith(ids.get(0), ids.get(0));
+        assertThat(carts.get("deleted").siblings()).containsExactlyInAnyOrder(bytes("1"), bytes("2"));
     }
 }
