@@ -7,7 +7,9 @@ module io.dynamo.api {
     exports io.dynamo.api.cart;
     exports io.dynamo.api.document;
     exports io.dynamo.spi;
+    // Jackson writes the status report for the dashboard.
     exports io.dynamo.internal to
+            com.fasterxml.jackson.databind,
             io.dynamo.core,
             io.dynamo.dashboard,
             io.dynamo.json,

@@ -87,6 +87,12 @@ final class Connection {
         return ask(operation, ring.nodesFor(key), repeated, ringOf);
     }
 
+    /** Sends a request to one member, or to any node if its address is not known yet. */
+    <Q, A> CompletableFuture<A> askMember(FailoverCall.Operation<Q, A> operation, String id, ToLongFunction<A> ringOf) {
+        Address address = ring.addressOf(id);
+        return address == null ? askAny(operation, ringOf) : ask(operation, List.of(address), false, ringOf);
+    }
+
     /** Sends a request to any node. */
     <Q, A> CompletableFuture<A> askAny(FailoverCall.Operation<Q, A> operation, ToLongFunction<A> ringOf) {
         return ask(operation, ring.anyNodes(), false, ringOf);

@@ -1,5 +1,6 @@
 package io.dynamo.client;
 
+import com.google.protobuf.ByteString;
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.ClusterStatus;
@@ -9,19 +10,24 @@ import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
+import io.dynamo.client.proto.InspectRequest;
+import io.dynamo.client.proto.InspectResponse;
 import io.dynamo.client.proto.MembersRequest;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.Inspection;
+import io.dynamo.internal.Question;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Changes a remote cluster through any of its nodes. Thread: any. */
-final class RemoteAdmin implements ClusterAdmin {
+final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     /**
      * A change takes as long as its data takes to move. If the node fails, another one is asked, and waits for the same
@@ -81,6 +87,22 @@ final class RemoteAdmin implements ClusterAdmin {
     public CompletionStage<Membership> change(ClusterChange change) {
         Objects.requireNonNull(change, "change");
         return asEmbedded(ask(change, false, CHANGE_LIMIT));
+    }
+
+    @Override
+    public <A> CompletableFuture<A> ask(String member, Question<A> question) {
+        InspectRequest request = InspectRequest.newBuilder()
+                .setMember(member)
+                .setStore(question.reveals())
+                .setQuestion(ByteString.copyFrom(question.toBytes()))
+                .build();
+        FailoverCall.Operation<InspectRequest, InspectResponse> operation = new FailoverCall.Operation<>(
+                "node " + member, AdminGrpc.getInspectMethod(), again -> request, null, connection.timeout(), false);
+        return connection
+                .askMember(operation, member, InspectResponse::getRing)
+                .thenApplyAsync(
+                        response -> question.readAnswer(response.getAnswer().toByteArray()),
+                        connection.runtime().callbacks());
     }
 
     private CompletionStage<Membership> asEmbedded(CompletionStage<Membership> answer) {

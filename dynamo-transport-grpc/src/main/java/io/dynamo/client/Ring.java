@@ -15,7 +15,7 @@ import java.util.Objects;
  *
  * @param digest identifies the placement
  */
-record Ring(long digest, List<Address> members, List<List<Address>> partitions) {
+record Ring(long digest, List<String> ids, List<Address> members, List<List<Address>> partitions) {
 
     static Ring of(RingResponse response) {
         List<Address> members =
@@ -26,7 +26,11 @@ record Ring(long digest, List<Address> members, List<List<Address>> partitions) 
         if (members.isEmpty() || partitions.isEmpty()) {
             throw new IllegalArgumentException("a ring without members or partitions");
         }
-        return new Ring(response.getDigest(), members, partitions);
+        return new Ring(
+                response.getDigest(),
+                response.getMembersList().stream().map(Member::getId).toList(),
+                members,
+                partitions);
     }
 
     private static Address address(Member member) {

@@ -286,4 +286,12 @@ final class RingCache {
         up.addAll(down);
         return up;
     }
+
+    /** Returns the address of a member; null if the cached ring has no such member. */
+    @Nullable
+    Address addressOf(String id) {
+        Ring known = known();
+        int index = known.ids().indexOf(id);
+        return index < 0 ? null : known.members().get(index);
+    }
 }

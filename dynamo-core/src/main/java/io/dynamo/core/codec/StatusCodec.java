@@ -9,6 +9,8 @@ import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreView;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
+import io.dynamo.core.wire.StatusProtocol.InspectRequest;
+import io.dynamo.core.wire.StatusProtocol.InspectResponse;
 import io.dynamo.core.wire.StatusProtocol.StatusRequest;
 import io.dynamo.core.wire.StatusProtocol.StatusResponse;
 import java.time.Duration;
@@ -32,7 +34,22 @@ final class StatusCodec {
                     StatusResponse.class,
                     (out, response) -> out.setStatusResponse(encode(response.status())),
                     Wire.Envelope::getStatusResponse,
-                    in -> new StatusResponse(decode(in))));
+                    in -> new StatusResponse(decode(in))),
+            Row.of(
+                    MessageCase.INSPECT,
+                    InspectRequest.class,
+                    (out, request) -> out.setInspect(
+                            Wire.InspectRequest.newBuilder().setQuestion(Fields.wrap(request.question()))),
+                    Wire.Envelope::getInspect,
+                    in -> new InspectRequest(in.getQuestion().toByteArray())),
+            Row.of(
+                    MessageCase.INSPECT_RESPONSE,
+                    InspectResponse.class,
+                    (out, response) -> out.setInspectResponse(Wire.InspectResponse.newBuilder()
+                            .setAnswer(Fields.wrap(response.answer()))
+                            .setProblem(response.problem())),
+                    Wire.Envelope::getInspectResponse,
+                    in -> new InspectResponse(in.getAnswer().toByteArray(), in.getProblem())));
 
     private StatusCodec() {}
 

@@ -70,7 +70,7 @@ final class ForwardRequest extends CoordinatedRequest {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             Peer[] coordinators) {
-        super(home, plan.timeoutNanos(), TraceRecorder.of(home, plan.trace()));
+        super(home, plan.timeoutNanos(), TraceRecorder.of(home, key, plan.trace()));
         this.store = store;
         this.key = key;
         this.command = command;

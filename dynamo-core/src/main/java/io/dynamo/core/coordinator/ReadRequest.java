@@ -69,7 +69,7 @@ final class ReadRequest extends QuorumRequest {
                 key.partition(),
                 new Needs(plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                repeated != null ? null : TraceRecorder.of(home, plan.trace()));
+                repeated != null ? null : TraceRecorder.of(home, key, plan.trace()));
         this.key = key;
         this.result = result;
         this.hedgeNanos = home.hedgeNanos(plan.r());

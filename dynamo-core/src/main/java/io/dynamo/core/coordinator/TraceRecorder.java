@@ -102,8 +102,8 @@ final class TraceRecorder {
     }
 
     /** Returns null if neither the caller nor a listener wants a trace. */
-    static @Nullable TraceRecorder of(Coordinator home, boolean isForCaller) {
-        return isForCaller || home.events().isHeard(NodeEvent.RequestDone.class)
+    static @Nullable TraceRecorder of(Coordinator home, StoredKey key, boolean isForCaller) {
+        return isForCaller || home.events().isTraced(key)
                 ? new TraceRecorder(home.self().id(), isForCaller)
                 : null;
     }

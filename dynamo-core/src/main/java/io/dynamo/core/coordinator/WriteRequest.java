@@ -77,7 +77,7 @@ final class WriteRequest extends QuorumRequest {
                 key.partition(),
                 new Needs(Math.max(plan.w(), plan.durable()), plan.pw()),
                 plan.timeoutNanos(),
-                TraceRecorder.of(home, plan.trace()));
+                TraceRecorder.of(home, key, plan.trace()));
         this.key = key;
         this.command = command;
         this.plan = plan;

@@ -18,6 +18,8 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.RingMember;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.internal.Inspection;
+import io.dynamo.internal.Question;
 import io.dynamo.internal.Stores;
 import java.time.Duration;
 import java.util.Collections;
@@ -37,7 +39,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Changes the cluster through one node. Thread: any. */
-final class EmbeddedAdmin implements ClusterAdmin {
+final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long START_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -45,6 +47,7 @@ final class EmbeddedAdmin implements ClusterAdmin {
     private static final int PLANS_MAX = 8;
 
     private final NodeCore core;
+    private final Inspection inspection;
     private final StatusCollector statuses;
     private final AtomicInteger plans = new AtomicInteger();
     // Fails when the node is closed: it would never learn that a change has ended.
@@ -52,9 +55,15 @@ final class EmbeddedAdmin implements ClusterAdmin {
 
     private record Preview(ClusterState before, ClusterState after, Survey survey) {}
 
-    EmbeddedAdmin(NodeCore core) {
+    EmbeddedAdmin(NodeCore core, Inspection inspection) {
         this.core = core;
         this.statuses = new StatusCollector(core, this::members);
+        this.inspection = inspection;
+    }
+
+    @Override
+    public <A> CompletableFuture<A> ask(String member, Question<A> question) {
+        return inspection.ask(member, question);
     }
 
     @Override

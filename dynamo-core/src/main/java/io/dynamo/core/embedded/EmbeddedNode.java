@@ -61,8 +61,10 @@ public final class EmbeddedNode implements DynamoNode {
                 core.membership().state().origin().tokenKey(),
                 core.settings().limits().contextBytesMax());
         this.stores = new Stores(core.runtime(), core.limit(), core.runtime()::wallMillis, this::open);
-        this.admin = new EmbeddedAdmin(core);
+        EmbeddedInspection inspection = new EmbeddedInspection(core, this);
+        this.admin = new EmbeddedAdmin(core, inspection);
         this.inspector = new EmbeddedInspector(core, admin);
+        core.questions().answerWith(inspection::answer);
     }
 
     @Override

@@ -2,6 +2,11 @@ package io.dynamo.core.events;
 
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeEvent.EventsLost;
+import io.dynamo.api.NodeEvent.HintDelivered;
+import io.dynamo.api.NodeEvent.HintRefused;
+import io.dynamo.api.NodeEvent.HintStored;
+import io.dynamo.api.NodeEvent.RequestDone;
+import io.dynamo.api.NodeEvent.TombstoneRemoved;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,6 +39,7 @@ public final class EventQueue {
     private final EventSink sink;
     private final Consumer<NodeEvent> listener;
     private final Executor executor;
+    private final boolean isForAllKeys;
     private final Queue<NodeEvent> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
@@ -41,10 +47,11 @@ public final class EventQueue {
     private final Map<String, byte[]> watched = new ConcurrentSkipListMap<>();
     private volatile boolean isClosed;
 
-    EventQueue(EventSink sink, Consumer<NodeEvent> listener, Executor executor) {
+    EventQueue(EventSink sink, Consumer<NodeEvent> listener, Executor executor, boolean isForAllKeys) {
         this.sink = sink;
         this.listener = listener;
         this.executor = executor;
+        this.isForAllKeys = isForAllKeys;
     }
 
     /** Queues an event for this listener alone. */
@@ -54,7 +61,7 @@ public final class EventQueue {
 
     /** Adds an event, or counts it as lost if too many are waiting. */
     void add(NodeEvent event) {
-        if (isClosed) {
+        if (isClosed || !isForAllKeys && isAboutOtherKey(event)) {
             return;
         }
         if (count.get() >= WAITING_MAX) {
@@ -65,6 +72,14 @@ public final class EventQueue {
         count.incrementAndGet();
         waiting.add(event);
         run();
+    }
+
+    private boolean isAboutOtherKey(NodeEvent event) {
+        return event instanceof RequestDone done && !watches(done.store(), done.key())
+                || event instanceof HintStored stored && !watches(stored.store(), stored.key())
+                || event instanceof HintDelivered delivered && !watches(delivered.store(), delivered.key())
+                || event instanceof HintRefused refused && !watches(refused.store(), refused.key())
+                || event instanceof TombstoneRemoved removed && !watches(removed.store(), removed.key());
     }
 
     /** The listener learns of a loss where it happened: before the first event after it. */
@@ -129,6 +144,14 @@ public final class EventQueue {
 
     boolean isWatching() {
         return !watched.isEmpty();
+    }
+
+    boolean isForAllKeys() {
+        return isForAllKeys;
+    }
+
+    private boolean watches(String store, String key) {
+        return isWatching() && watches(store + '/' + key);
     }
 
     boolean watches(String key) {

@@ -68,6 +68,22 @@ public final class EventSink {
         return !all().isEmpty();
     }
 
+    /**
+     * Returns whether a listener wants the traces of a key's requests.
+     *
+     * @param key its {@code toString} is the store's name, a slash and the key
+     */
+    public boolean isTraced(Object key) {
+        List<EventQueue> all = all();
+        for (int i = 0; i < all.size(); i++) {
+            EventQueue queue = all.get(i);
+            if (queue.isForAllKeys() || queue.isWatching() && queue.watches(key.toString())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether any key is watched. */
     public boolean isWatching() {
         return !all().isEmpty() && all().stream().anyMatch(EventQueue::isWatching);
@@ -114,7 +130,15 @@ public final class EventSink {
 
     /** Adds a listener, which is called on a thread for application code. */
     public EventQueue listen(Consumer<NodeEvent> listener) {
-        EventQueue queue = new EventQueue(this, listener, runtime.callbacks());
+        return add(new EventQueue(this, listener, runtime.callbacks(), true));
+    }
+
+    /** Adds a listener that does not block, and gets no events about keys that it does not watch. */
+    public EventQueue listenToWatchedKeys(Consumer<NodeEvent> listener) {
+        return add(new EventQueue(this, listener, runtime.answers(), false));
+    }
+
+    private EventQueue add(EventQueue queue) {
         queues.updateAndGet(before -> {
             List<EventQueue> more = new ArrayList<>(Objects.requireNonNull(before));
             more.add(queue);

@@ -77,6 +77,7 @@ public final class NodeCore {
     private final NodeHealth health;
     private final DamageRepair damage;
     private final StatusReporter reporter;
+    private final QuestionRelay questions;
     private final Membership membership;
     private final RequestFilter filter;
     private final StopReason problem;
@@ -122,6 +123,7 @@ public final class NodeCore {
         this.damage = new DamageRepair(services, membership, lanes);
         this.health = new NodeHealth(services, membership, lanes, damage);
         this.reporter = new StatusReporter(services, lanes, membership, this::health, damage, host.jvm());
+        this.questions = new QuestionRelay(lanes, membership);
         reporter.register();
     }
 
@@ -382,6 +384,10 @@ public final class NodeCore {
     /** Asks all members, and returns the states of those that answer in time. */
     public CompletableFuture<List<NodeStatus>> survey() {
         return StatusSurvey.of(lanes.of(0).services(), reporter);
+    }
+
+    public QuestionRelay questions() {
+        return questions;
     }
 
     /** Returns whether this node has data to repair, recover or hand off. */

@@ -37,7 +37,8 @@ public sealed interface Message {
                     MerkleProtocol.CompareTreesRequest,
                     MerkleProtocol.CompareOwnersRequest,
                     TransferProtocol.SizeRequest,
-                    StatusProtocol.StatusRequest {
+                    StatusProtocol.StatusRequest,
+                    StatusProtocol.InspectRequest {
         int partition();
     }
 
@@ -67,5 +68,6 @@ public sealed interface Message {
                     TransferProtocol.RangeResponse,
                     TransferProtocol.SizeResponse,
                     StatusProtocol.StatusResponse,
+                    StatusProtocol.InspectResponse,
                     PurgeProtocol.PurgeResponse {}
 }

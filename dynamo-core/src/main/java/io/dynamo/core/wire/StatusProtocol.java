@@ -19,4 +19,23 @@ public final class StatusProtocol {
 
     /** Reports the state of a member. */
     public record StatusResponse(NodeStatus status) implements Message.Response {}
+
+    /** Carries a question of the dashboard to a member (ADR 0052). */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record InspectRequest(byte[] question) implements Message.PartitionRequest {
+
+        /** Any lane could serve it. */
+        @Override
+        public int partition() {
+            return 0;
+        }
+    }
+
+    /**
+     * Carries the answer back.
+     *
+     * @param problem why there is no answer; empty if there is one
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record InspectResponse(byte[] answer, String problem) implements Message.Response {}
 }

@@ -5,6 +5,8 @@ import io.dynamo.api.NodeStatus;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreView;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.StatusProtocol.InspectRequest;
+import io.dynamo.core.wire.StatusProtocol.InspectResponse;
 import io.dynamo.core.wire.StatusProtocol.StatusRequest;
 import io.dynamo.core.wire.StatusProtocol.StatusResponse;
 import java.time.Duration;
@@ -18,7 +20,11 @@ final class StatusSamples {
     private StatusSamples() {}
 
     static List<Message> all() {
-        return List.of(new StatusRequest(), new StatusResponse(status()));
+        return List.of(
+                new StatusRequest(),
+                new StatusResponse(status()),
+                new InspectRequest(new byte[] {1, 2}),
+                new InspectResponse(new byte[] {3}, "why"));
     }
 
     private static NodeStatus status() {

@@ -1,5 +1,6 @@
 package io.dynamo.client.service;
 
+import com.google.protobuf.ByteString;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Health;
 import io.dynamo.client.mapping.ErrorMapper;
@@ -9,6 +10,8 @@ import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;
+import io.dynamo.client.proto.InspectRequest;
+import io.dynamo.client.proto.InspectResponse;
 import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.client.proto.LocateResponse;
 import io.dynamo.client.proto.Member;
@@ -20,6 +23,8 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.client.proto.StoreSettings;
+import io.dynamo.internal.Inspection;
+import io.dynamo.internal.Question;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.ClientService.Location;
 import io.dynamo.spi.ClientService.RingView;
@@ -140,6 +145,28 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
         answer.onNext(done);
         answer.onCompleted();
+    }
+
+    @Override
+    public void inspect(InspectRequest request, StreamObserver<InspectResponse> answer) {
+        try {
+            ClientService node = services.node();
+            Question<?> question = Question.fromBytes(request.getQuestion().toByteArray());
+            // The caller's rights were checked for the field.
+            if (!question.reveals().equals(request.getStore())) {
+                throw new IllegalArgumentException(
+                        "store = \"" + request.getStore() + "\"; allowed: \"" + question.reveals() + "\"");
+            }
+            answerLater(
+                    answer,
+                    ((Inspection) node.admin()).ask(request.getMember(), question),
+                    done -> InspectResponse.newBuilder()
+                            .setAnswer(ByteString.copyFrom(question.writeAnswer(done)))
+                            .setRing(node.ringDigest())
+                            .build());
+        } catch (RuntimeException e) {
+            answer.onError(ErrorMapper.ofRead(e));
+        }
     }
 
     private static <T, A> void answerLater(

@@ -41,7 +41,9 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         WRITE,
         READ_OR_WRITE,
         READ_AND_WRITE,
-        ADMIN
+        ADMIN,
+        /** The right admin, and the right to read if the request names a store. */
+        ADMIN_AND_READ
     }
 
     /** The rules by method. A method without one is for members only. */
@@ -56,6 +58,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.v1.Admin/Members", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Status", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Change", Rule.ADMIN),
+            Map.entry("dynamo.v1.Admin/Inspect", Rule.ADMIN_AND_READ),
             Map.entry("dynamo.v1.KeyValue/Open", Rule.READ_OR_WRITE),
             Map.entry("dynamo.v1.KeyValue/Get", Rule.READ),
             Map.entry("dynamo.v1.KeyValue/Keys", Rule.READ),
@@ -160,6 +163,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         }
         String read = rights.allow(names, Right.READ, store) ? null : "the right to read store " + store;
         String write = mayWrite ? null : "the right to write store " + store;
+        String admin = rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the right admin";
         return switch (rule) {
             case NODE -> null;
             case CLIENT -> rights.knows(names) ? null : "all rights";
@@ -167,7 +171,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             case WRITE -> write;
             case READ_OR_WRITE -> read == null || mayWrite ? null : "the right to read or write store " + store;
             case READ_AND_WRITE -> write == null ? read : write;
-            case ADMIN -> rights.allow(names, Right.ADMIN, Rights.ALL) ? null : "the right admin";
+            case ADMIN -> admin;
+            case ADMIN_AND_READ -> admin != null || store.isEmpty() ? admin : read;
         };
     }
 

@@ -99,6 +99,8 @@ class AccessControlTest {
         "Admin/Ring,      '',    a reader writer shop.example.com ops retired",
         "Admin/Status,    '',    a reader writer shop.example.com ops retired",
         "Admin/Change,    '',    a ops",
+        "Admin/Inspect,   '',    a ops",
+        "Admin/Inspect,   carts, a",
         "Admin/Forgotten, '',    a"
     })
     void request_isAllowed_toMembersAndTheClientsWithItsRights(String method, String store, String allowed) {

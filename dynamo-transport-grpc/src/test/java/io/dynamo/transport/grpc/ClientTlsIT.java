@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -14,6 +15,10 @@ import io.dynamo.api.Store;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.InspectRequest;
+import io.dynamo.internal.Inspection;
+import io.dynamo.internal.Question;
 import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
 import io.grpc.CallOptions;
@@ -27,10 +32,12 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +152,53 @@ class ClientTlsIT {
             assertThatThrownBy(() -> DynamoClient.connect(client(port, stranger, trust)))
                     .isInstanceOf(SecurityException.class)
                     .hasMessageContaining("stranger lacks all rights");
+        }
+    }
+
+    @Test
+    void dashboard_needsAdmin_andForValuesTheRightToRead() throws Exception {
+        Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
+        int port = FreePorts.inARow(1);
+        DynamoConfig config = node(port, node, trust)
+                .with("transport.grpc.access.shop-client.read.0", "*")
+                .with("transport.grpc.access.operator-3.read.0", "prices")
+                .with("transport.grpc.access.operator-3.admin", "true");
+        try (DynamoNode open = DynamoNode.open(config);
+                DynamoClient asShop = DynamoClient.connect(client(port, shop, trust));
+                DynamoClient asOperator = DynamoClient.connect(client(port, operator, trust))) {
+            Function<Question<?>, Object> ask = question ->
+                    ((Inspection) asOperator.admin()).ask(open.id(), question).join();
+
+            assertThatThrownBy(() -> ((Inspection) asShop.admin())
+                            .ask("a", new Question.Owners())
+                            .join())
+                    .hasMessageContaining("the right admin");
+            assertThat(ask.apply(new Question.Get("prices", "k", true))).isNotNull();
+            assertThat(ask.apply(new Question.Get("wages", "k", false))).isNotNull();
+            for (Question<?> revealing : List.of(
+                    new Question.Get("wages", "k", true),
+                    new Question.Keys("wages", new byte[0]),
+                    new Question.Events(1, 0, "wages", List.of("k"), true))) {
+                assertThatThrownBy(() -> ask.apply(revealing)).hasMessageContaining("to read store wages");
+            }
+
+            ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
+                    .keyManager(operator.cert().toFile(), operator.key().toFile())
+                    .trustManager(trust.toFile())
+                    .build();
+            ManagedChannel channel =
+                    Grpc.newChannelBuilder("127.0.0.1:" + port, credentials).build();
+            InspectRequest forged = InspectRequest.newBuilder()
+                    .setMember("a")
+                    .setStore("prices")
+                    .setQuestion(ByteString.copyFrom(new Question.Get("wages", "k", true).toBytes()))
+                    .build();
+            try {
+                assertThatThrownBy(() -> AdminGrpc.newBlockingStub(channel).inspect(forged))
+                        .hasMessageContaining("INVALID_ARGUMENT: store");
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 
