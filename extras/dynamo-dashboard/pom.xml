@@ -12,16 +12,17 @@
   <artifactId>dynamo-dashboard</artifactId>
 
   <name>Dynamo Dashboard</name>
-  <description>A page and an HTTP API that show the nodes of an application.</description>
+  <description>A page and an HTTP API that show a running cluster.</description>
+
+  <properties>
+    <!-- It uses the HTTP server of the JDK, which is public but no part of Java SE. -->
+    <forbidden.jdk>jdk-internal</forbidden.jdk>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.javalin</groupId>
-      <artifactId>javalin</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -46,16 +47,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.dynamo.dashboard</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
@@ -67,11 +58,13 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-dashboard sees nodes through the api only: the application chooses storage, transport and logging.</message>
+                  <message>dynamo-dashboard sees nodes through the api only: the application chooses storage, transport, web server and logging.</message>
                   <excludes>
                     <exclude>io.dynamo:*:*:*:compile</exclude>
                     <exclude>io.dynamo:*:*:*:runtime</exclude>
                     <exclude>ch.qos.logback</exclude>
+                    <exclude>org.rocksdb:*:*:*:compile</exclude>
+                    <exclude>org.eclipse.jetty*</exclude>
                   </excludes>
                   <includes>
                     <include>io.dynamo:dynamo-api</include>

@@ -1,250 +1,250 @@
 package io.dynamo.dashboard;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
-import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Reconciler;
-import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.dashboard.backend.NodeIds;
-import io.dynamo.dashboard.backend.RunningNodes;
-import io.dynamo.dashboard.backend.ShownStore;
-import io.dynamo.dashboard.http.Failures;
-import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.backend.ShownValues;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.OriginCheck;
-import io.dynamo.dashboard.http.PageFiles;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.load.Chaos;
-import io.dynamo.dashboard.load.FaultInjector;
-import io.dynamo.dashboard.load.Workload;
-import io.dynamo.dashboard.model.ClusterState.Can;
-import io.dynamo.dashboard.model.ClusterWatch;
-import io.dynamo.dashboard.model.Comparisons;
-import io.dynamo.dashboard.model.EventLog;
-import io.dynamo.dashboard.model.EventReceiver;
-import io.dynamo.dashboard.model.GossipNews;
-import io.dynamo.dashboard.model.HintTable;
-import io.dynamo.dashboard.model.Journal;
-import io.dynamo.dashboard.model.KeyHistories;
-import io.dynamo.dashboard.model.Traces;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
-import java.time.Clock;
+import io.dynamo.dashboard.http.Routes;
+import io.dynamo.dashboard.http.WebServer;
+import io.dynamo.dashboard.model.Overview;
+import io.dynamo.dashboard.page.OpenPages;
+import io.dynamo.dashboard.page.StorePage;
+import io.dynamo.internal.Stores;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Serves page and API for one cluster, below a path of an application's own server. It shows the nodes that the application
- * runs, and changes nothing unless it was made with {@link #writable}.
+ * Shows a whole cluster in the browser, from a port of its own. It changes nothing. By default it listens on loopback, and
+ * shows neither values nor lists of keys.
  *
  * <pre>{@code
- * Dashboard dashboard = Dashboard.of(cluster::nodes, "carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER, AddWinsCart::items);
- * dashboard.addTo(config.routes, "/dashboard");
+ * Dashboard dashboard = Dashboard.start(dynamo, 8001);
  * }</pre>
+ *
+ * <p>Thread: any. Like any server, it keeps the JVM running until it is closed.
  */
 public final class Dashboard implements AutoCloseable {
 
-    private static final PageFiles PAGE = new PageFiles(Dashboard.class, "page");
-    private static final List<String> FILES = List.of(
-            "dashboard.css",
-            "address.js",
-            "cluster.js",
-            "code.js",
-            "draw.js",
-            "earlier.js",
-            "gossip.js",
-            "guide.js",
-            "hints.js",
-            "log.js",
-            "main.js",
-            "members.js",
-            "merge.js",
-            "outlook.js",
-            "menu.js",
-            "message.js",
-            "player.js",
-            "quorum.js",
-            "requests.js",
-            "ring.js",
-            "rumour.js",
-            "stale.js",
-            "steps.js",
-            "tours.js",
-            "trace.js",
-            "trees.js",
-            "versions.js",
-            "whole-ring.js",
-            "why-ring.js");
+    private static final Pattern STORE = Pattern.compile("/stores/([\\w-]{1,64})(/.*)?");
 
-    private final ClusterBackend backend;
-    private final Journal journal = new Journal(Clock.systemUTC().millis() * 1_000);
-    private final EventStreams streams = new EventStreams(journal);
-    private final ClusterWatch watch;
-    private final Can can;
-    private final DataApi data;
-    private final RingApi ring;
-    private final FaultInjector injector;
-    private final FaultsApi faults;
-    private final MembersApi members;
-    private final InsightApi insight;
-    private final MerkleApi merkle;
-    private final GossipApi gossip;
-    private final WorkloadApi workload;
+    private final List<String> hostNames;
+    private final Optional<String> token;
+    private final Routes routes = new Routes();
+    private final Overview overview;
+    private final OpenPages pages;
+    private final WebServer server;
 
-    public Dashboard(ClusterBackend backend, ShownStore<?> store, Can can) {
-        EventLog log = new EventLog(journal);
-        KeyHistories histories = new KeyHistories(journal, store::text);
-        EventReceiver.Parts parts =
-                new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
-        this.backend = backend;
-        this.can = can;
-        this.watch = new ClusterWatch(backend, journal, parts, store.name(), can);
-        this.ring = new RingApi(backend, watch, store.name());
-        this.injector = new FaultInjector(backend, watch, log);
-        this.faults = new FaultsApi(backend, watch, log, ring, injector);
-        this.members = new MembersApi(backend, watch, log, ring);
-        this.insight = new InsightApi(watch, log, histories, parts);
-        this.merkle = new MerkleApi(backend, histories, parts.comparisons(), ring, log, store.name());
-        this.gossip = new GossipApi(backend, watch, log, ring, store.name());
-        watch.whenMoved(() -> histories.ownersChanged(keys -> backend.anyNode().places(keys)));
-        Chaos chaos = new Chaos(backend, injector);
-        Consumer<Workload.Touched> report = keys ->
-                journal.append("keys", Map.of("written", ring.placed(keys.written()), "deleted", keys.deleted()));
-        Workload writes = new Workload(backend, watch, journal, chaos::isRunning, report);
-        this.workload = new WorkloadApi(writes, chaos);
-        this.data = new DataApi(backend, histories, parts.traces(), ring, writes);
-        backend.listen(new EventReceiver(store.name(), journal, log, histories, parts, backend));
+    private Dashboard(Builder settings, InetSocketAddress address) {
+        Supplier<? extends Dynamo> dynamo = settings.dynamo;
+        Supplier<ClusterAdmin> admin = () -> dynamo.get().admin();
+        this.hostNames = Stream.concat(Stream.of("localhost", settings.address), settings.hostNames.stream())
+                .toList();
+        this.token = settings.token;
+        this.overview = new Overview(admin);
+        this.pages = new OpenPages(admin, Map.copyOf(settings.values));
+        routes.add("GET", "/api/overview", call -> call.sendJson(overview.page()));
+        try {
+            this.server = new WebServer(address, this::serve, NodeIds::shown);
+        } catch (RuntimeException e) {
+            pages.close();
+            overview.close();
+            throw e;
+        }
     }
 
     /**
-     * Creates a read-only dashboard.
+     * Starts a dashboard with the default settings.
      *
-     * @param nodes returns the nodes that currently run; called repeatedly, because nodes may come and go
-     * @param codec the codec that the application opens the store with
-     * @param reconciler the reconciler that the application opens the store with
-     * @param shown converts a value into an object that Jackson can write
+     * @param dynamo a node or a client
+     * @param port 0 for any free port
+     * @return the running dashboard
+     * @throws java.io.UncheckedIOException if the port is taken
      */
-    public static <V> Dashboard of(
-            Supplier<List<DynamoNode>> nodes,
-            String store,
-            Codec<V> codec,
-            Reconciler<V> reconciler,
-            Function<V, Object> shown) {
-        Function<String, V> refuse = text -> {
-            throw new IllegalStateException("this dashboard is read-only");
-        };
-        return of(
-                nodes,
-                new ShownStore<>(store, codec, reconciler, value -> Json.write(shown.apply(value)), refuse),
-                false);
+    public static Dashboard start(Dynamo dynamo, int port) {
+        return of(dynamo).start(port);
     }
 
     /**
-     * Creates a dashboard that also writes values and changes N, R and W. Protect its path: every visitor can do so.
+     * Begins the settings of a dashboard.
      *
-     * @param nodes see {@link #of}
-     * @param store a store of JSON texts with {@link Reconciler#siblings()}
+     * @param dynamo a node or a client
+     * @return the default settings
      */
-    public static Dashboard writable(Supplier<List<DynamoNode>> nodes, String store) {
-        ShownStore<String> data = ShownStore.DATA;
-        return of(
-                nodes, new ShownStore<>(store, data.codec(), data.reconciler(), data.toJson(), data.fromJson()), true);
-    }
-
-    private static <V> Dashboard of(Supplier<List<DynamoNode>> nodes, ShownStore<V> store, boolean mayWrite) {
-        return new Dashboard(new RunningNodes<>(nodes, store), store, new Can(mayWrite, false, false, false));
+    public static Builder of(Dynamo dynamo) {
+        Objects.requireNonNull(dynamo, "dynamo");
+        return of(() -> dynamo);
     }
 
     /**
-     * Adds the page and the API to a server.
+     * Begins the settings of a dashboard, for an application that opens its node later or replaces it.
      *
-     * @param path the path of the page, for example {@code /dashboard}; empty for the root
+     * @param dynamo returns the current node or client; throws an {@link UnavailableException} while there is none
+     * @return the default settings
      */
-    public void addTo(RoutesConfig routes, String path) {
-        PAGE.addTo(routes, path, FILES);
-        String api = path + "/api";
-        read(routes, api + "/cluster", insight::cluster);
-        read(routes, api + "/ring", ring::ring);
-        read(routes, api + "/ring/key/{key}", ring::key);
-        read(routes, api + "/data", data::keys);
-        read(routes, api + "/data/{key}", data::get);
-        read(routes, api + "/versions/{key}", insight::versions);
-        read(routes, api + "/merkle", merkle::compare);
-        read(routes, api + "/gossip", insight::gossip);
-        read(routes, api + "/events", insight::events);
-        read(routes, api + "/traces/{id}", insight::trace);
-        read(routes, api + "/workload", workload::progress);
-        byte[] description = PAGE.read("openapi.json");
-        routes.get(
-                api + "/openapi.json",
-                ctx -> ctx.contentType("application/json").result(description));
-        routes.sse(api + "/stream", streams::accept);
-
-        routes.put(api + "/data/{key}", change(can.write(), data::put));
-        routes.delete(api + "/data/{key}", change(can.write(), data::delete));
-        routes.delete(api + "/versions/{key}", change(can.write(), insight::forget));
-        routes.post(api + "/cluster/config", change(can.write(), faults::configure));
-        routes.post(api + "/gossip", change(can.fail(), gossip::start));
-        routes.post(api + "/merkle/compare", change(can.write(), merkle::exchange));
-        routes.post(api + "/merkle/hold", change(can.fail(), merkle::hold));
-        routes.post(api + "/merkle/fill", change(can.fail(), merkle::fill));
-        routes.get(api + "/nodes/plan", change(can.join(), members::plan));
-        routes.post(api + "/nodes", change(can.join(), members::add));
-        routes.delete(api + "/nodes/{id}", change(can.join(), members::remove));
-        routes.post(api + "/nodes/{id}/kill", change(can.fail(), faults::kill));
-        routes.post(api + "/nodes/{id}/pause", change(can.fail(), faults::pause));
-        routes.post(api + "/nodes/{id}/revive", change(can.fail(), faults::revive));
-        routes.post(api + "/nodes/{id}/disk", change(can.fail(), faults::disk));
-        routes.post(api + "/network", change(can.cut(), faults::network));
-        routes.post(api + "/heal", change(can.fail(), ctx -> {
-            workload.calm();
-            merkle.release();
-            return injector.heal();
-        }));
-        routes.post(api + "/workload", change(can.fail(), workload::start));
-        routes.delete(api + "/workload", change(can.fail(), workload::stop));
+    public static Builder of(Supplier<? extends Dynamo> dynamo) {
+        return new Builder(Objects.requireNonNull(dynamo, "dynamo"));
     }
 
-    private static void read(RoutesConfig routes, String path, Function<Context, Object> answer) {
-        routes.get(path, answered(ctx -> Json.send(ctx, answer.apply(ctx))));
-    }
+    /** The settings of a dashboard. Thread: one at a time. */
+    public static final class Builder {
 
-    private static Handler change(boolean isAllowed, Function<Context, Object> answer) {
-        return answered(ctx -> {
-            OriginCheck.requireSameOrigin(ctx);
-            if (!isAllowed) {
-                throw Problem.of(403, "Read-only", "this dashboard is read-only")
-                        .exception();
+        private static final int TOKEN_CHARS_MIN = 16;
+
+        private final Supplier<? extends Dynamo> dynamo;
+        private final List<String> hostNames = new ArrayList<>();
+        private final Map<String, Function<byte[], String>> values = new HashMap<>();
+        private String address = "127.0.0.1";
+        private Optional<String> token = Optional.empty();
+
+        private Builder(Supplier<? extends Dynamo> dynamo) {
+            this.dynamo = dynamo;
+        }
+
+        /**
+         * Sets the address to listen on. Any but a loopback address needs a {@link #token}.
+         *
+         * @param host an IP address or a name; {@code 0.0.0.0} for all addresses of the machine
+         * @return these settings
+         */
+        public Builder address(String host) {
+            address = Objects.requireNonNull(host, "host");
+            return this;
+        }
+
+        /**
+         * Demands a secret of every visitor. A browser asks for it as the password, with any user name.
+         *
+         * @param secret at least 16 characters
+         * @return these settings
+         */
+        public Builder token(String secret) {
+            if (secret.length() < TOKEN_CHARS_MIN) {
+                throw new IllegalArgumentException(
+                        "the token has " + secret.length() + " characters; allowed: at least " + TOKEN_CHARS_MIN);
             }
-            Json.send(ctx, answer.apply(ctx));
-        });
-    }
+            token = Optional.of(secret);
+            return this;
+        }
 
-    /** Catches a route's exceptions, so that the application that mounts the dashboard keeps its own exception handlers. */
-    private static Handler answered(Handler route) {
-        return ctx -> {
-            try {
-                route.handle(ctx);
-            } catch (Exception e) {
-                Failures.send(ctx, e, NodeIds::shown);
+        /**
+         * Accepts requests for another host name than {@code localhost}. IP addresses are always accepted.
+         *
+         * @param name the name in the browser's address, without the port
+         * @return these settings
+         */
+        public Builder hostName(String name) {
+            hostNames.add(Objects.requireNonNull(name, "name"));
+            return this;
+        }
+
+        /**
+         * Lists the keys of a store, and shows its values: text as it is, records as JSON, other bytes by their number.
+         *
+         * @param store the name of the store
+         * @return these settings
+         */
+        public Builder showValues(String store) {
+            Stores.checkName(store);
+            values.put(store, ShownValues::any);
+            return this;
+        }
+
+        /**
+         * Lists the keys of a store, and shows its values as the application describes them.
+         *
+         * @param <V> the type of the values
+         * @param store the name of the store
+         * @param codec decodes the values
+         * @param shown converts a value into an object that Jackson can write, such as a map or a record
+         * @return these settings
+         */
+        public <V> Builder showValues(String store, Codec<V> codec, Function<? super V, ?> shown) {
+            Stores.checkName(store);
+            values.put(store, ShownValues.of(codec, shown));
+            return this;
+        }
+
+        /**
+         * Starts the dashboard.
+         *
+         * @param port 0 for any free port
+         * @return the running dashboard
+         * @throws IllegalArgumentException if the address is unknown, or is not a loopback address and there is no token
+         * @throws java.io.UncheckedIOException if the port is taken
+         */
+        public Dashboard start(int port) {
+            InetSocketAddress socket = new InetSocketAddress(address, port);
+            if (socket.isUnresolved() || token.isEmpty() && !socket.getAddress().isLoopbackAddress()) {
+                throw new IllegalArgumentException("address = " + address
+                        + "; allowed: a loopback address, or with a token any address of this machine");
             }
-        };
+            return new Dashboard(this, socket);
+        }
     }
 
-    /** Disconnects the pages and unsubscribes from the nodes, which keep running. */
+    private void serve(HttpCall call) {
+        OriginCheck.requireHost(call::header, hostNames);
+        token.ifPresent(secret -> requireToken(call, secret));
+        Matcher store = STORE.matcher(call.path());
+        if (!store.matches()) {
+            if (!StorePage.FILES.send(call, call.path(), "overview.html")) {
+                routes.serve(call, call.path());
+            }
+        } else if (store.group(2) == null) {
+            // The page's links are relative, so its address must end in a slash.
+            call.header("Location", store.group(1) + "/");
+            call.status(302);
+            call.send("text/plain", new byte[0]);
+        } else if (!StorePage.FILES.send(call, store.group(2), "index.html")) {
+            pages.serve(call, store.group(1), store.group(2));
+        }
+    }
+
+    private static void requireToken(HttpCall call, String secret) {
+        String header = Objects.requireNonNullElse(call.header("Authorization"), "");
+        String login = header.startsWith("Basic ")
+                ? new String(
+                        Base64.getMimeDecoder().decode(header.substring("Basic ".length())), StandardCharsets.UTF_8)
+                : "";
+        byte[] password = login.substring(login.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
+        // Its time depends on the length of the first argument alone.
+        if (!MessageDigest.isEqual(password, secret.getBytes(StandardCharsets.UTF_8))) {
+            call.header(
+                    "WWW-Authenticate",
+                    "Basic realm=\"Dynamo: any user name, and the token as the password\", charset=\"UTF-8\"");
+            throw Problem.of(401, "Refused", "send the token as the password, with any user name")
+                    .exception();
+        }
+    }
+
+    /** {@return the port on which the dashboard listens} */
+    public int port() {
+        return server.port();
+    }
+
+    /** Stops the dashboard. Its node or client stays open. */
     @Override
     public void close() {
-        disconnect();
-        backend.close();
-    }
-
-    /** Disconnects the pages and stops all background work, but leaves the backend open. */
-    public void disconnect() {
-        members.close();
-        workload.close();
-        streams.close();
-        watch.close();
+        server.close();
+        pages.close();
+        overview.close();
     }
 }

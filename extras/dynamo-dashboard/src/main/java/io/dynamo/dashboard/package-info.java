@@ -1,9 +1,8 @@
 /**
- * The live dashboard: a page and an HTTP API that show what the nodes of a cluster do. An application needs only {@link
- * io.dynamo.dashboard.Dashboard}; the other classes here are its routes.
+ * The dashboard of a running cluster. An application starts it with {@link io.dynamo.dashboard.Dashboard}.
  *
- * <p>Each package may use the ones after it: {@code load}, {@code model}, {@code backend}, {@code http}. All of them see nodes
- * through the api only. Thread: a request blocks one thread of the HTTP server.
+ * <p>The packages below this one are internal. Each may use the ones after it: {@code page}, {@code load}, {@code model}, {@code backend},
+ * {@code http}. All of them see nodes through dynamo-api only.
  */
 @NullMarked
 package io.dynamo.dashboard;

@@ -8,10 +8,8 @@ import io.dynamo.api.NodeEvent;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.EmbeddedAccess;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
-import io.dynamo.dashboard.backend.ShownStore;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +91,7 @@ final class InProcessCluster implements ClusterBackend {
     private void subscribe(DynamoNode node) {
         EventSubscription subscription = node.listen(event -> listeners.forEach(listener -> listener.accept(event)));
         subscriptions.put(node.id(), subscription);
-        watched.all().forEach(key -> subscription.watch(ShownStore.DATA.name(), key));
+        watched.all().forEach(key -> subscription.watch(EmbeddedAccess.STORE, key));
     }
 
     @Override
@@ -116,7 +114,7 @@ final class InProcessCluster implements ClusterBackend {
         return cluster.nodes().stream()
                 .filter(node -> node.id().equals(id) && !faults.isPaused(id))
                 .findFirst()
-                .map(node -> new EmbeddedAccess<>(node, ShownStore.DATA));
+                .map(node -> new EmbeddedAccess(node));
     }
 
     @Override
@@ -178,7 +176,7 @@ final class InProcessCluster implements ClusterBackend {
 
     @Override
     public void watch(String key) {
-        String store = ShownStore.DATA.name();
+        String store = EmbeddedAccess.STORE;
         watched.add(
                 key,
                 added -> subscriptions.values().forEach(subscription -> subscription.watch(store, added)),

@@ -5,7 +5,6 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.http.ProblemException;
-import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -108,7 +107,7 @@ public final class Main implements Runnable {
     private static int report(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
         if (e instanceof ConfigException
                 || e instanceof StorageFailedException
-                || e instanceof JavalinBindException
+                || e instanceof UncheckedIOException
                 || e instanceof ProblemException) {
             command.getErr().println(e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;

@@ -7,9 +7,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.EventSubscription;
 import io.dynamo.api.NodeInspector;
 import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.EmbeddedAccess;
 import io.dynamo.dashboard.backend.NodeAccess;
-import io.dynamo.dashboard.backend.ShownStore;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.NodeCalls.Call;
 import io.dynamo.examples.dashboard.NodeCalls.Reply;
@@ -60,7 +58,7 @@ final class NodeMain implements NodeControl {
         this.node = DynamoNode.open(
                 SlowStorageProvider.around(config, faults).with("transport.faulty.faults", faults.name()));
         this.events = node.listen(event -> send(0, event.getClass().getSimpleName(), event));
-        offer(NodeAccess.class, new EmbeddedAccess<>(node, ShownStore.DATA));
+        offer(NodeAccess.class, new EmbeddedAccess(node));
         offer(NodeInspector.class, node.inspect());
         offer(ClusterAdmin.class, node.admin());
         offer(NodeControl.class, this);
@@ -168,12 +166,12 @@ final class NodeMain implements NodeControl {
 
     @Override
     public void watch(String key) {
-        events.watch(ShownStore.DATA.name(), key);
+        events.watch(EmbeddedAccess.STORE, key);
     }
 
     @Override
     public void unwatch(String key) {
-        events.unwatch(ShownStore.DATA.name(), key);
+        events.unwatch(EmbeddedAccess.STORE, key);
     }
 
     @Override

@@ -12,7 +12,15 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.dashboard.Dashboard;
 import io.dynamo.dashboard.http.Json;
 import java.time.Duration;
 import java.util.List;
@@ -223,30 +231,34 @@ class DashboardPageIT extends PageFixture {
     }
 
     @Test
-    void nodesInOtherProcesses_areNotShownAsDownOrEmpty() {
-        try (OneOfThree application = new OneOfThree();
+    void realCluster_showsWhatWaitsAtEveryNode_andWhatItCannotSee() {
+        try (LocalCluster cluster = DynamoNode.local(3);
+                Dashboard dashboard = Dashboard.start(cluster.node("a"), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            Page page = TestBrowser.open(context, application.port(), faults);
+            Store<String> atB = cluster.node("b").store("carts", Codec.utf8(), Reconciler.siblings());
+            atB.put("alice", "tea", Context.none(), Option.w(3));
+            ApiClient.eventually()
+                    .until(() -> !cluster.node("a").admin().stores().isEmpty());
+            Page page = TestBrowser.open(context, dashboard.port(), "/stores/carts/#key=alice", faults);
             assertThat(page.locator("#health")).hasText("All 3 nodes are up");
-            assertThat(page.locator("#trace .legend")).containsText("a node in another process");
-            screenshot(page, "elsewhere", "start");
-            page.click("#put");
-            assertThat(page.locator("#panel .version.live")).hasText("v1");
-            assertThat(page.locator(".node .chip")).hasText(new String[] {"v1", "elsewhere", "elsewhere"});
-            page.click("#tab-trees");
-            assertThat(page.locator("#panel")).containsText("The trees of C and B are in other processes");
-            screenshot(page, "elsewhere", "trees");
+            assertThat(page.locator(".node .chip")).hasText(new String[] {"v1", "v1", "v1"});
+            assertThat(page.locator("#panel")).containsText("3 bytes");
+            screenshot(page, "console", "start");
+            cluster.kill("c");
+            page.click("#tab-hints");
+            assertThat(page.locator("#panel"))
+                    .containsText("No write waits at the nodes that answer. The dashboard cannot ask C");
+            atB.put("bob", "tea", Context.none());
+            assertThat(page.locator("#health")).hasText("C is down. 1 write waits for C");
+            assertThat(page.locator("#panel")).containsText("still has to send 1 write to");
+            assertThat(page.locator(".node .chip")).hasText(new String[] {"v1", "v1", "not seen"});
+            screenshot(page, "console", "hints");
             page.click("#tab-gossip");
-            assertThat(page.locator("#panel .belief.wrong")).hasCount(0);
-            assertThat(page.locator("#panel .beliefs")).containsText("elsewhere");
-            application.kill("b");
-            assertThat(page.locator("#health")).containsText("B is down");
-            assertThat(page.locator("#panel")).containsText("A knows at once.");
-            page.click("[aria-label='Fewer answers a read waits for']");
-            assertThat(page.locator("#panel")).containsText("A knows at once.");
-            screenshot(page, "elsewhere", "gossip");
+            assertThat(page.locator("#panel .beliefs")).containsText("not seen");
+            screenshot(page, "console", "gossip");
         }
-        assertThat(faults).isEmpty();
+        // The page may ask for the versions of its key before the nodes have sent them.
+        assertThat(faults).allMatch(fault -> fault.contains("404"));
     }
 
     /** With motion, the animation plays and ends with the same caption. */

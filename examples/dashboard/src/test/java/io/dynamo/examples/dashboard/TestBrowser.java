@@ -73,6 +73,10 @@ final class TestBrowser implements AutoCloseable {
 
     /** Opens the page of a dashboard, and collects its errors in {@code faults}. */
     static Page open(BrowserContext context, int port, List<String> faults) {
+        return open(context, port, "/", faults);
+    }
+
+    static Page open(BrowserContext context, int port, String path, List<String> faults) {
         String origin = "http://127.0.0.1:" + port;
         Page page = context.newPage();
         page.onConsoleMessage(message -> {
@@ -92,7 +96,7 @@ final class TestBrowser implements AutoCloseable {
                 faults.add("request to elsewhere: " + request.url());
             }
         });
-        page.navigate(origin + "/");
+        page.navigate(origin + path);
         page.waitForSelector("body[data-ready]");
         return page;
     }

@@ -3,16 +3,12 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.Health;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ValueException;
-import io.dynamo.api.cart.AddWinsCart;
-import io.dynamo.dashboard.Dashboard;
-import io.dynamo.dashboard.http.Failures;
-import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.OriginCheck;
-import io.dynamo.dashboard.http.PageFiles;
 import io.dynamo.dashboard.http.Problem;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -72,15 +68,12 @@ final class CartServer implements AutoCloseable {
     private final Nodes nodes;
     private final Duration timeout;
     private final Metrics metrics;
-    private final Dashboard dashboard;
     private final Javalin http;
 
     private CartServer(Nodes nodes, Duration timeout, String host, int port) {
         this.nodes = nodes;
         this.timeout = timeout;
         this.metrics = new Metrics(nodes);
-        this.dashboard = Dashboard.of(
-                nodes::running, CartStore.NAME, AddWinsCart.CODEC, AddWinsCart.RECONCILER, AddWinsCart::items);
         List<String> names = List.of("localhost", host, machineName());
         this.http = Javalin.create(config -> {
             config.routes.before(ctx -> refuseOtherSites(ctx, names));
@@ -125,22 +118,23 @@ final class CartServer implements AutoCloseable {
         });
         config.requestLogger.http(this::measure);
         config.routes.before(ctx -> ctx.header("X-Content-Type-Options", "nosniff"));
-        new PageFiles(CartServer.class, "/page").addTo(config.routes, "", PAGE_FILES);
-        dashboard.addTo(config.routes, "/dashboard");
+        config.routes.get("/", Responses.file("index.html"));
+        PAGE_FILES.forEach(file -> config.routes.get("/" + file, Responses.file(file)));
         config.routes.get("/carts/{id}", ctx -> answer(ctx, ask(ctx, carts -> carts.read(cartId(ctx)))));
         config.routes.delete("/carts/{id}", ctx -> answer(ctx, ask(ctx, carts -> carts.delete(cartId(ctx)))));
         config.routes.post("/carts/{id}/items", this::add);
         config.routes.delete("/carts/{id}/items/{sku}", this::remove);
         config.routes.get("/health", ctx -> health(ctx, Health::ready));
         config.routes.get("/health/serving", ctx -> health(ctx, Health::serving));
-        config.routes.get("/nodes", ctx -> Json.send(ctx, NodesView.of(nodes)));
+        config.routes.get("/nodes", ctx -> Responses.json(ctx, NodesView.of(nodes)));
         if (nodes.canStop()) {
             config.routes.post("/nodes/{id}/stop", ctx -> change(ctx, "stopped already", nodes::stop));
             config.routes.post("/nodes/{id}/start", ctx -> change(ctx, "running already", nodes::start));
         }
         config.routes.get(
                 "/metrics", ctx -> ctx.contentType(Metrics.CONTENT_TYPE).result(metrics.scrape()));
-        Failures.addTo(config.routes);
+        config.routes.exception(HttpResponseException.class, Responses::failure);
+        config.routes.exception(Exception.class, Responses::failure);
     }
 
     /** Admits as many requests as the heap has room for. The others wait without a thread, or are refused. */
@@ -154,10 +148,10 @@ final class CartServer implements AutoCloseable {
 
     private static void refuseOtherSites(Context ctx, List<String> hostNames) {
         if (!PROBES.contains(ctx.path())) {
-            OriginCheck.requireHost(ctx, hostNames);
+            OriginCheck.requireHost(ctx::header, hostNames);
         }
         if (!SAFE_METHODS.contains(ctx.method().name())) {
-            OriginCheck.requireSameOrigin(ctx);
+            OriginCheck.requireSameOrigin(ctx::header);
         }
     }
 
@@ -192,7 +186,7 @@ final class CartServer implements AutoCloseable {
     private void health(Context ctx, Predicate<Health> asked) {
         Health health = nodes.health(nodeId(ctx));
         ctx.status(asked.test(health) ? 200 : 503);
-        Json.send(ctx, HealthView.of(health));
+        Responses.json(ctx, HealthView.of(health));
     }
 
     /** Stops or starts a node. Responds with 409 if it is stopped or running already. */
@@ -205,12 +199,12 @@ final class CartServer implements AutoCloseable {
             throw Problem.of(409, "Nothing to do", "node " + id + " is " + already)
                     .exception();
         }
-        Json.send(ctx, NodesView.NodeView.of(nodes, id));
+        Responses.json(ctx, NodesView.NodeView.of(nodes, id));
     }
 
     private void answer(Context ctx, CartView cart) {
         metrics.answered(cart);
-        Json.send(ctx, cart);
+        Responses.json(ctx, cart);
     }
 
     private static String cartId(Context ctx) {
@@ -266,7 +260,6 @@ final class CartServer implements AutoCloseable {
     /** Stops the server. Running requests may finish within two seconds. */
     @Override
     public void close() {
-        dashboard.close();
         http.stop();
         metrics.close();
     }

@@ -4,6 +4,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.dashboard.Dashboard;
 import io.dynamo.spi.ConfigUnits;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,13 @@ final class CartStore {
 
     static Store<AddWinsCart> of(DynamoNode node) {
         return node.store(NAME, AddWinsCart.CODEC, AddWinsCart.RECONCILER);
+    }
+
+    /** Starts the dashboard of the cluster on loopback. It may show the carts. */
+    static Dashboard dashboard(Nodes nodes, int port) {
+        return Dashboard.of(nodes::any)
+                .showValues(NAME, AddWinsCart.CODEC, AddWinsCart::items)
+                .start(port);
     }
 
     /** Returns the configured request timeout of the store. The node has checked the value. */

@@ -3,6 +3,7 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
+import io.dynamo.dashboard.Dashboard;
 import io.javalin.util.JavalinBindException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ public final class Main implements Runnable {
 
     private static final int LOCAL_PORT = 8080;
     private static final int FIRST_MEMBER_PORT = 8081;
+    private static final int DASHBOARD_PORT_OFFSET = 1_000;
     private static final String CLOSED = "Stopped; everything is closed";
     private static final long CLOSE_MILLIS_MAX = TimeUnit.SECONDS.toMillis(10);
 
@@ -101,7 +103,10 @@ public final class Main implements Runnable {
 
     /** Prints an expected failure without a stack trace. */
     private static int report(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
-        if (e instanceof ConfigException || e instanceof StorageFailedException || e instanceof JavalinBindException) {
+        if (e instanceof ConfigException
+                || e instanceof StorageFailedException
+                || e instanceof JavalinBindException
+                || e instanceof UncheckedIOException) {
             command.getErr().println(e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
         }
@@ -137,14 +142,16 @@ public final class Main implements Runnable {
     }
 
     private void serve(Nodes nodes, DynamoConfig config) {
+        Dashboard dashboard;
         CartServer server;
         try {
             server = CartServer.start(nodes, CartStore.timeout(config), host, httpPort(config));
+            dashboard = CartStore.dashboard(nodes, port.isPresent() ? 0 : server.port() + DASHBOARD_PORT_OFFSET);
         } catch (RuntimeException e) {
             nodes.close();
             throw e;
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server, nodes), "close"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server, dashboard, nodes), "close"));
         boolean local = file.isEmpty();
         System.out.println("Cart service: "
                 + (local
@@ -152,6 +159,7 @@ public final class Main implements Runnable {
                         : "node " + nodes.ids().get(0))
                 + " (" + config.get("storage.engine").orElse("memory") + ", "
                 + config.get("transport.type").orElse("in-process") + ")");
+        System.out.println("The dashboard is at http://localhost:" + dashboard.port() + "/");
         System.out.println("Open http://localhost:" + server.port() + "/ in a browser; Ctrl-C stops");
     }
 
@@ -171,13 +179,14 @@ public final class Main implements Runnable {
     }
 
     /**
-     * Closes the HTTP server first, so that no request reaches a closed node. Waits at most ten seconds, so that the
+     * Closes the HTTP servers first, so that no request reaches a closed node. Waits at most ten seconds, so that the
      * process always ends.
      */
-    private static void close(CartServer server, Nodes nodes) {
+    private static void close(CartServer server, Dashboard dashboard, Nodes nodes) {
         Thread closing = new Thread(
                 () -> {
                     server.close();
+                    dashboard.close();
                     nodes.close();
                 },
                 "closing");

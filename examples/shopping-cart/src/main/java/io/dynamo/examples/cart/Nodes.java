@@ -4,6 +4,7 @@ import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Health;
 import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.cart.AddWinsCart;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +29,15 @@ interface Nodes extends AutoCloseable {
     /** Returns a node's view of the members; empty if it is not running. */
     Optional<ClusterView> view(String id);
 
-    /** Returns the running nodes, for the dashboard. */
+    /** Returns the running nodes. */
     List<DynamoNode> running();
+
+    /** Returns a running node, through which the dashboard asks all members. */
+    default DynamoNode any() {
+        return running().stream()
+                .findFirst()
+                .orElseThrow(() -> new UnavailableException("no node of this process runs"));
+    }
 
     /** Calls the consumer with each node once it is open, and again after each restart. */
     void whenOpen(Consumer<DynamoNode> consumer);

@@ -13,6 +13,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.dashboard.Dashboard;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.testkit.ContinuousIntegration;
 import io.dynamo.testkit.Tier;
@@ -236,10 +237,13 @@ class CartPageIT {
 
     @Test
     void dashboard_besideTheShop_opens() {
-        try (BrowserContext context = context(1280, 800, ColorScheme.LIGHT)) {
-            Page page = open(context, "/dashboard");
+        try (BrowserContext context = context(1280, 800, ColorScheme.LIGHT);
+                Dashboard dashboard = CartStore.dashboard(nodes, 0)) {
+            new RestClient(server.port()).add("shown", "a", "laptop", 1);
+            Page page = open(context, dashboard.port(), "/stores/carts");
             assertThat(page.locator("#health")).hasText("All 3 nodes are up");
-            assertThat(faults).isEmpty();
+            // The page may ask for the versions of its key before the nodes have sent them.
+            assertThat(faults).allMatch(fault -> fault.contains("404"));
         }
     }
 
@@ -352,8 +356,12 @@ class CartPageIT {
     }
 
     private Page open(BrowserContext context, String path) {
+        return open(context, server.port(), path);
+    }
+
+    private Page open(BrowserContext context, int port, String path) {
         com.microsoft.playwright.assertions.PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
-        String origin = "http://127.0.0.1:" + server.port();
+        String origin = "http://127.0.0.1:" + port;
         Page page = context.newPage();
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.dashboard.Dashboard;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.examples.cart.RestClient.Answer;
 import java.io.IOException;
@@ -62,14 +63,13 @@ class CartServiceTest {
     }
 
     @Test
-    void dashboard_showsTheCart_andChangesNothing() {
+    void dashboard_showsTheCart_onItsOwnPortOnly() {
         rest.add("shown", "a", "laptop", 2);
-        Answer shown = rest.get("/dashboard/api/data/shown");
-        assertThat(shown.json().at("/siblings/0/value/laptop").asInt()).isEqualTo(2);
-        assertThat(shown.json().at("/responses")).isNotEmpty();
-        assertThat(rest.get("/dashboard/").response().body()).contains("Dynamo, live");
-        assertThat(rest.post("/dashboard/api/nodes/a/kill", "").status()).isEqualTo(403);
-        assertThat(rest.delete("/dashboard/api/data/shown").status()).isEqualTo(403);
+        try (Dashboard dashboard = CartStore.dashboard(nodes, 0)) {
+            Answer shown = new RestClient(dashboard.port()).get("/stores/carts/api/data/shown");
+            assertThat(shown.json().at("/siblings/0/value/laptop").asInt()).isEqualTo(2);
+        }
+        assertThat(rest.get("/dashboard/api/data").status()).isEqualTo(404);
     }
 
     @Test

@@ -25,10 +25,15 @@ public interface ClusterBackend extends AutoCloseable {
 
     Description description();
 
+    /** Returns whether values and the list of keys may be shown. */
+    default boolean showsValues() {
+        return true;
+    }
+
     /** Returns the sorted ids of all members, including those that are down. */
     List<String> ids();
 
-    /** Returns a node; empty while it is down or paused. */
+    /** Returns a node; empty while it is down, paused or not seen. */
     Optional<NodeAccess> node(String id);
 
     /** Returns the mutable set of the nodes that are leaving, or have left. */
@@ -52,17 +57,23 @@ public interface ClusterBackend extends AutoCloseable {
         return serving().stream().findFirst().orElseThrow(ClusterBackend::noNodeRunning);
     }
 
+    /** Returns the exception for a change of a cluster that the dashboard only looks at. */
+    static ProblemException readOnly() {
+        return Problem.of(403, "Read-only", "this dashboard is read-only").exception();
+    }
+
     /** Returns the exception for a request that finds all nodes down. */
     static ProblemException noNodeRunning() {
-        return Problem.of(503, "No node is running", "all nodes are down: revive one")
+        return Problem.of(503, "No node is running", "all nodes are down, or cannot be reached")
                 .exception();
     }
 
     /**
-     * Returns whether a member runs in a process that sends no events, so that only its peers' views of it are known.
+     * Returns why a member that may run cannot be asked, so that only its peers' views of it are known. Empty if it can be
+     * asked, or if the dashboard has stopped it.
      */
-    default boolean isElsewhere(String id) {
-        return false;
+    default String whyUnseen(String id) {
+        return "";
     }
 
     /** Returns whether a message from one node currently reaches another. */
@@ -71,26 +82,40 @@ public interface ClusterBackend extends AutoCloseable {
     }
 
     /** Stops a node at once, as a crash would. Does nothing if the node is down. */
-    void kill(String id);
+    default void kill(String id) {
+        throw readOnly();
+    }
 
     /** Pauses a node, as a long garbage collection would. Does nothing if the node is down. */
-    void pause(String id);
+    default void pause(String id) {
+        throw readOnly();
+    }
 
-    boolean isPaused(String id);
+    default boolean isPaused(String id) {
+        return false;
+    }
 
     /** Restarts a killed node with its data, or resumes a paused one. Returns when the other nodes can reach it. */
-    void revive(String id);
+    default void revive(String id) {
+        throw readOnly();
+    }
 
     /** Returns the id of the node that {@link #add} starts next; empty if no more nodes can be added. */
-    Optional<String> nextId();
+    default Optional<String> nextId() {
+        return Optional.empty();
+    }
 
     /**
      * Starts a node that joins the cluster. Returns once the node serves requests, while it still copies partitions.
      */
-    void add();
+    default void add() {
+        throw readOnly();
+    }
 
     /** Stops and forgets a node that has left the cluster. */
-    void end(String id);
+    default void end(String id) {
+        throw readOnly();
+    }
 
     /** Returns the mutable faults of links and disks. */
     ClusterFaults faults();
@@ -98,7 +123,7 @@ public interface ClusterBackend extends AutoCloseable {
     /** Subscribes to the events of all nodes, including those that start later. */
     void listen(Consumer<NodeEvent> listener);
 
-    /** Makes all nodes emit events for a key, also after a restart. Only the last 1,000 keys are watched. */
+    /** Makes all nodes emit events for a key, also after a restart. Only the last keys stay watched. */
     void watch(String key);
 
     @Override

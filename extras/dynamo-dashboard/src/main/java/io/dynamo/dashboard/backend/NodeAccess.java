@@ -47,4 +47,9 @@ public interface NodeAccess {
     NodeInspector inspect();
 
     ClusterAdmin admin();
+
+    /** Returns the members as this node knows them. */
+    default ClusterAdmin.Membership members() {
+        return admin().members();
+    }
 }

@@ -15,6 +15,15 @@ public final class WatchedKeys {
     public static final int KEYS_MAX = 1_000;
 
     private final Set<String> keys = new LinkedHashSet<>();
+    private final int max;
+
+    public WatchedKeys() {
+        this(KEYS_MAX);
+    }
+
+    WatchedKeys(int max) {
+        this.max = max;
+    }
 
     /**
      * Adds a key, or marks it as recently used.
@@ -30,7 +39,7 @@ public final class WatchedKeys {
             if (isKnown) {
                 return;
             }
-            gone = keys.stream().limit(Math.max(0, keys.size() - KEYS_MAX)).toList();
+            gone = keys.stream().limit(Math.max(0, keys.size() - max)).toList();
             gone.forEach(keys::remove);
         }
         watch.accept(key);

@@ -1,5 +1,5 @@
 /**
- * The cluster as the dashboard accesses it, and the backend for the nodes that an application runs. Other backends, which can
+ * The cluster as the dashboard accesses it, and the backend for a real cluster. Other backends, which can
  * also make nodes fail, implement {@link io.dynamo.dashboard.backend.ClusterBackend}.
  *
  * <p>Uses the api and {@code http}. Thread: any.

@@ -7,11 +7,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ValueException;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
-import io.javalin.http.HttpResponseException;
 import java.util.concurrent.CompletionException;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,26 +18,12 @@ public final class Failures {
 
     private Failures() {}
 
-    /** Handles the exceptions of all routes of a server, and requests that match no route. */
-    public static void addTo(RoutesConfig routes) {
-        routes.exception(HttpResponseException.class, (e, ctx) -> send(ctx, e, UnaryOperator.identity()));
-        routes.exception(Exception.class, (e, ctx) -> send(ctx, e, UnaryOperator.identity()));
-    }
-
-    /**
-     * Sends the error response for an exception.
-     *
-     * @param nodeName converts a node's id into its name in the response
-     */
-    public static void send(Context ctx, Exception e, UnaryOperator<String> nodeName) {
-        Problem problem = of(ctx.method() + " " + ctx.path(), e).withNodes(nodeName);
-        if (problem.status() == 503) {
-            long millis = e instanceof OverloadedException overloaded
-                    ? overloaded.retryAfter().toMillis()
-                    : 0;
-            ctx.header("Retry-After", Long.toString(Math.max(1, (millis + 999) / 1_000)));
-        }
-        Json.send(ctx.status(problem.status()), Problem.CONTENT_TYPE, problem);
+    /** Returns the header {@code Retry-After} of a response with status 503, in seconds. */
+    public static String retryAfter(Exception e) {
+        long millis = e instanceof OverloadedException overloaded
+                ? overloaded.retryAfter().toMillis()
+                : 0;
+        return Long.toString(Math.max(1, (millis + 999) / 1_000));
     }
 
     /** Describes why a request failed, and logs an unexpected exception. */
@@ -57,11 +39,8 @@ public final class Failures {
             return of(request, e.getCause());
         }
         String message = String.valueOf(e.getMessage());
-        if (e instanceof HttpResponseException refused) {
-            return Problem.of(
-                    refused.getStatus(),
-                    "Refused",
-                    refused.getStatus() == 404 ? "there is no route for " + request : message);
+        if (e instanceof SecurityException) {
+            return Problem.of(403, "Refused", message);
         }
         if (e instanceof QuorumException quorum) {
             return Problem.of(quorum);

@@ -16,8 +16,8 @@ public final class Input {
     private Input() {}
 
     /** Returns the key of the path. A URL cannot name {@code .} and {@code ..}, so they come with a tilde in front. */
-    public static String key(io.javalin.http.Context ctx) {
-        return key("key", ctx.pathParam("key").replaceFirst("^~(~*\\.\\.?)\\z", "$1"));
+    public static String key(HttpCall call) {
+        return key("key", call.pathParam().replaceFirst("^~(~*\\.\\.?)\\z", "$1"));
     }
 
     public static String key(String field, String key) {
@@ -29,11 +29,11 @@ public final class Input {
     }
 
     /** Returns the body as a JSON object; an empty one if there is no body. */
-    public static JsonNode object(io.javalin.http.Context ctx) {
-        byte[] body = ctx.bodyAsBytes();
+    public static JsonNode object(HttpCall call) {
+        byte[] body = call.bodyAsBytes();
         JsonNode read = Json.read(body.length == 0 ? new byte[] {'{', '}'} : body);
         if (read == null || !read.isObject()) {
-            throw Problem.badInput("body", ctx.body(), "a JSON object");
+            throw Problem.badInput("body", call.body(), "a JSON object");
         }
         return read;
     }

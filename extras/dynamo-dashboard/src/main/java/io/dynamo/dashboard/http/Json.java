@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.javalin.http.Context;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +44,8 @@ public final class Json {
         return read == null ? MAPPER.getNodeFactory().textNode(text) : read;
     }
 
-    /** Sends a response that must not be cached. */
-    public static void send(Context ctx, Object body) {
-        send(ctx, "application/json", body);
-    }
-
-    static void send(Context ctx, String contentType, Object body) {
-        ctx.header("Cache-Control", "no-store")
-                .contentType(contentType)
-                .result(write(body).getBytes(StandardCharsets.UTF_8));
+    /** Returns the JSON text of {@link #value}, on one line. */
+    public static String normalized(String text) {
+        return value(text).toString();
     }
 }

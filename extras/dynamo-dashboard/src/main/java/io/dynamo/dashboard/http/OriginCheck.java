@@ -1,10 +1,11 @@
 package io.dynamo.dashboard.http;
 
-import io.javalin.http.Context;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses requests that a page of another site makes the browser send. Such a page can reach a server even if the server
@@ -18,20 +19,20 @@ public final class OriginCheck {
     private OriginCheck() {}
 
     /** Refuses a request from a page of another origin. Programs such as curl send neither header, and pass. */
-    public static void requireSameOrigin(Context ctx) {
-        String origin = ctx.header("Origin");
-        if (origin != null && !authority(origin).equalsIgnoreCase(ctx.header("Host"))) {
+    public static void requireSameOrigin(Function<String, @Nullable String> headers) {
+        String origin = headers.apply("Origin");
+        if (origin != null && !authority(origin).equalsIgnoreCase(headers.apply("Host"))) {
             throw refused("Origin", origin, "a page of this server");
         }
-        String site = ctx.header("Sec-Fetch-Site");
+        String site = headers.apply("Sec-Fetch-Site");
         if (site != null && !OWN_SITES.contains(site)) {
             throw refused("Sec-Fetch-Site", site, String.join(", ", OWN_SITES));
         }
     }
 
     /** Refuses all host names but these: another site can point its name at this machine (DNS rebinding). Addresses pass. */
-    public static void requireHost(Context ctx, List<String> names) {
-        String host = String.valueOf(ctx.header("Host"));
+    public static void requireHost(Function<String, @Nullable String> headers, List<String> names) {
+        String host = String.valueOf(headers.apply("Host"));
         String name = host.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
         if (!ADDRESS.matcher(name).matches() && names.stream().noneMatch(name::equalsIgnoreCase)) {
             throw refused("Host", host, "an IP address, or a name of this server such as localhost");

@@ -1,12 +1,12 @@
 package io.dynamo.dashboard.http;
 
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Serves the static files of a page. The security headers forbid loading anything from other servers.
@@ -20,31 +20,28 @@ public record PageFiles(Class<?> owner, String directory) {
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
             + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** Serves {@code index.html} and its scripts and style sheets below a path, which is empty or begins with a slash. */
-    public void addTo(RoutesConfig routes, String path, List<String> files) {
-        byte[] index = read("index.html");
-        routes.get(path + "/", ctx -> {
-            if (ctx.path().endsWith("/")) {
-                send(ctx, "text/html; charset=utf-8", index);
-            } else {
-                // The page's links are relative, so its address must end in a slash.
-                ctx.redirect(ctx.path() + "/");
-            }
-        });
-        for (String file : files) {
-            byte[] bytes = read(file);
-            String type = file.endsWith(".css") ? "text/css; charset=utf-8" : "text/javascript; charset=utf-8";
-            routes.get(path + "/" + file, ctx -> send(ctx, type, bytes));
+    private static final Pattern NAME = Pattern.compile("/([\\w-]+\\.(css|js|html))");
+
+    /** The headers of each file. */
+    public static final Map<String, String> HEADERS = Map.of(
+            "Content-Security-Policy", POLICY, "Referrer-Policy", "no-referrer", "X-Content-Type-Options", "nosniff");
+
+    /** Sends the file that a path names; {@code /} is the file {@code index}. Returns false if there is no such file. */
+    public boolean send(HttpCall call, String path, String index) {
+        Matcher name = NAME.matcher(path.equals("/") ? "/" + index : path);
+        if (!call.method().equals("GET")
+                || !name.matches()
+                || owner.getResource(directory + "/" + name.group(1)) == null) {
+            return false;
         }
+        HEADERS.forEach(call::header);
+        call.send(contentType(name.group(1)), read(name.group(1)));
+        return true;
     }
 
-    private static void send(Context ctx, String contentType, byte[] bytes) {
-        ctx.header("Content-Security-Policy", POLICY)
-                .header("Cache-Control", "no-cache")
-                .header("Referrer-Policy", "no-referrer")
-                .header("X-Content-Type-Options", "nosniff")
-                .contentType(contentType)
-                .result(bytes);
+    public static String contentType(String file) {
+        return (file.endsWith(".js") ? "text/javascript" : file.endsWith(".css") ? "text/css" : "text/html")
+                + "; charset=utf-8";
     }
 
     public byte[] read(String file) {

@@ -10,6 +10,7 @@ import java.util.Map;
  * @param nodes all members, sorted by id
  * @param members the current membership change
  * @param partitions Q, the number of equal parts of the ring
+ * @param showsValues whether values and the list of keys are shown
  * @param hints the newest 100 writes that wait for a primary
  * @param links the directions of links that have a fault
  */
@@ -21,6 +22,7 @@ public record ClusterState(
         String mode,
         String storage,
         Can can,
+        boolean showsValues,
         List<HintTable.Hint> hints,
         List<ClusterFaults.Link> links) {
 
@@ -53,8 +55,8 @@ public record ClusterState(
     /**
      * One node.
      *
-     * @param up whether it runs and is not paused; for a node elsewhere, whether it answers a node of this process
-     * @param elsewhere whether it runs in another process, so that its data and its view are unknown
+     * @param up whether it runs and is not paused; for a node that is not seen, whether it answers another node
+     * @param unseen why the dashboard cannot ask it, so that its data and its view are unknown; empty otherwise
      * @param leaving whether it is being removed; other nodes then take its requests
      * @param partitions how many partitions it owns
      * @param beliefs its view of the other members, by id; empty if it cannot be asked
@@ -65,7 +67,7 @@ public record ClusterState(
     public record Node(
             String id,
             boolean up,
-            boolean elsewhere,
+            String unseen,
             boolean paused,
             boolean leaving,
             long diskDelayMillis,

@@ -12,6 +12,7 @@ import io.dynamo.api.RecoveryProgress;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
@@ -64,13 +65,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final Clock clock = Clock.systemUTC();
     // Discards tasks after close, because nodes may still emit events.
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-                Thread thread = new Thread(task, "dashboard-watch");
-                thread.setDaemon(true);
-                return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+            1, Daemons.named("dashboard-watch"), new ThreadPoolExecutor.DiscardPolicy());
     // Remembers when each belief began, so that its growing age does not count as a change.
     private final Map<String, Belief> beliefs = new TreeMap<>();
     private final String store;
@@ -112,9 +107,7 @@ public final class ClusterWatch implements AutoCloseable {
     /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
     public Optional<Layout> layout() {
         backend.serving().stream()
-                .flatMap(node -> ask(() -> new Layout(
-                                node.inspect().placement(), node.admin().members()))
-                        .stream())
+                .flatMap(node -> ask(() -> new Layout(node.inspect().placement(), node.members())).stream())
                 .findFirst()
                 .ifPresent(now -> last = Optional.of(now));
         return last;
@@ -130,7 +123,7 @@ public final class ClusterWatch implements AutoCloseable {
         ClusterAdmin admin = backend.anyNode().admin();
         CompletableFuture<Membership> change = admin.change(wanted).toCompletableFuture();
         BooleanSupplier isUsed = () -> backend.serving().stream()
-                .allMatch(node -> node.admin().members().quorum(store).equals(wanted));
+                .allMatch(node -> node.members().quorum(store).equals(wanted));
         await(() -> change.isDone() || isUsed.getAsBoolean() || isWaiting(admin), CONFIGURED_LIMIT);
         change.handle((done, why) -> Optional.ofNullable(why))
                 .getNow(Optional.empty())
@@ -149,7 +142,7 @@ public final class ClusterWatch implements AutoCloseable {
     /** Returns whether moving partitions wait for a node that is down. */
     private boolean isWaiting(ClusterAdmin admin) {
         return admin.members().phase() != Phase.STABLE
-                && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty() && !backend.isElsewhere(id));
+                && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty());
     }
 
     /** Describes the membership change under way; empty if there is none. */
@@ -253,6 +246,7 @@ public final class ClusterWatch implements AutoCloseable {
                 description.mode(),
                 description.storage(),
                 can,
+                backend.showsValues(),
                 hints.all(),
                 backend.faults().links());
     }
@@ -331,19 +325,19 @@ public final class ClusterWatch implements AutoCloseable {
         }
         if (gossip.isUninformed(NodeIds.shown(id))) {
             backend.node(id)
-                    .flatMap(node -> ask(() -> node.admin().members().number()))
+                    .flatMap(node -> ask(() -> node.members().number()))
                     .ifPresent(number -> gossip.knows(NodeIds.shown(id), number, asked));
         }
         int recovering = view.flatMap(ClusterView::recovery)
                 .map(RecoveryProgress::partitions)
                 .orElse(0);
-        boolean isElsewhere = backend.isElsewhere(id);
+        String unseen = view.isPresent() ? "" : backend.whyUnseen(id);
         return new ClusterState.Node(
                 NodeIds.shown(id),
-                isElsewhere
-                        ? viewsOf(id, backend.ids()).anyMatch(status -> status.state() == MemberStatus.State.UP)
-                        : view.isPresent(),
-                isElsewhere,
+                unseen.isEmpty()
+                        ? view.isPresent()
+                        : viewsOf(id, backend.ids()).anyMatch(status -> status.state() == MemberStatus.State.UP),
+                unseen,
                 backend.isPaused(id),
                 backend.leaving().contains(id),
                 backend.faults().disk(id).toMillis(),

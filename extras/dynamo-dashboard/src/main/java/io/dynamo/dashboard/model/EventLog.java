@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the last 10,000 lines of the page's log. */
+/** Keeps the last lines of the page's log. */
 public final class EventLog {
 
     private static final int KEPT_MAX = 10_000;
+    private static final int CHARS_MAX = 500_000;
 
     /** The kinds of lines, for the page's filter. */
     public enum Kind {
@@ -44,6 +45,7 @@ public final class EventLog {
     private final Clock clock = Clock.systemUTC();
     private final Deque<Line> kept = new ArrayDeque<>();
     private long last;
+    private long chars;
 
     public EventLog(Journal journal) {
         this.journal = journal;
@@ -60,8 +62,9 @@ public final class EventLog {
     private synchronized void add(Kind kind, String text, List<String> nodes, @Nullable Long traceId) {
         Line line = new Line(++last, clock.millis(), kind, text, List.copyOf(nodes), traceId);
         kept.addFirst(line);
-        if (kept.size() > KEPT_MAX) {
-            kept.removeLast();
+        chars += text.length();
+        while (kept.size() > KEPT_MAX || chars > CHARS_MAX) {
+            chars -= kept.removeLast().text().length();
         }
         journal.append("log", line);
     }

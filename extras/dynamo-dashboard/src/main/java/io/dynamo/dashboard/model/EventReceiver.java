@@ -167,8 +167,11 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.EventsLost lost) {
             log.add(
                     Kind.NODE,
-                    node + " emitted events faster than the dashboard could read them: " + lost.count()
-                            + " are missing",
+                    lost.count() == 0
+                            ? "Events of " + node
+                                    + " may be missing: it has restarted, or the dashboard could not reach it"
+                            : node + " emitted events faster than the dashboard could read them: " + lost.count()
+                                    + " are missing",
                     List.of(node));
         }
     }

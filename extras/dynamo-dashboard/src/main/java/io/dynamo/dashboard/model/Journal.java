@@ -2,11 +2,9 @@ package io.dynamo.dashboard.model;
 
 import io.dynamo.dashboard.http.Json;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /**
  * Numbers the events for the pages and keeps the last ones, so that a page can resume after losing its connection.
@@ -16,7 +14,7 @@ import java.util.function.Consumer;
 public final class Journal {
 
     private static final int KEPT_MAX = 10_000;
-    private static final long CHARS_MAX = 10_000_000;
+    private static final long CHARS_MAX = 1_000_000;
 
     /**
      * One event as the pages receive it.
@@ -28,7 +26,6 @@ public final class Journal {
     private record Numbered(long number, String type, Object data) {}
 
     private final Deque<Entry> kept = new ArrayDeque<>();
-    private final List<Consumer<Entry>> listeners = new CopyOnWriteArrayList<>();
     private long last;
     private long chars;
 
@@ -42,7 +39,7 @@ public final class Journal {
         this.last = last;
     }
 
-    /** Appends an event and passes it to the listeners. */
+    /** Appends an event and wakes those that wait for it. */
     public synchronized void append(String type, Object data) {
         last++;
         Entry entry = new Entry(last, Json.write(new Numbered(last, type, data)));
@@ -51,7 +48,7 @@ public final class Journal {
         while (kept.size() > KEPT_MAX || chars > CHARS_MAX && kept.size() > 1) {
             chars -= kept.removeFirst().json().length();
         }
-        listeners.forEach(listener -> listener.accept(entry));
+        notifyAll();
     }
 
     /** Returns the number of the newest event. */
@@ -60,23 +57,18 @@ public final class Journal {
     }
 
     /**
-     * Adds a listener for all events after the given number: first the kept ones, then the new ones.
+     * Returns the events after a number. Waits for one if there is none yet.
      *
-     * @param listener must not block
-     * @return false if some of these events are no longer kept; the listener then gets only new events
+     * @return empty if some of them are no longer kept
      */
-    public synchronized boolean listen(long after, Consumer<Entry> listener) {
-        List<Entry> missed = new ArrayList<>();
-        kept.stream().filter(entry -> entry.number() > after).forEach(missed::add);
-        boolean isWhole = after <= last && missed.size() == last - after;
-        if (isWhole) {
-            missed.forEach(listener);
+    @SuppressWarnings("WaitNotInLoop") // an early return is an empty list
+    public synchronized Optional<List<Entry>> after(long number, long waitMillis) throws InterruptedException {
+        if (number == last && waitMillis > 0) {
+            wait(waitMillis);
         }
-        listeners.add(listener);
-        return isWhole;
-    }
-
-    public void forget(Consumer<Entry> listener) {
-        listeners.remove(listener);
+        long count = last - number;
+        return count < 0 || count > kept.size()
+                ? Optional.empty()
+                : Optional.of(kept.stream().skip(kept.size() - count).toList());
     }
 }

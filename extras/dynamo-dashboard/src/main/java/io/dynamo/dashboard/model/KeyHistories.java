@@ -6,6 +6,8 @@ import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import io.dynamo.dashboard.http.Json;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,9 +35,13 @@ public final class KeyHistories {
     public record View(
             String key, List<Version> versions, List<String> heads, Map<String, KeyHistory.Holding> holdings) {}
 
+    /** The limit of all histories together; a character takes two bytes at most. */
+    static final long CHARS_MAX = 2_000_000;
+
     private final Journal journal;
     private final Function<byte[], String> text;
     private final Map<String, KeyHistory> keys = new LinkedHashMap<>();
+    private final Map<String, Long> chars = new HashMap<>();
 
     public KeyHistories(Journal journal, Function<byte[], String> text) {
         this.journal = journal;
@@ -50,6 +56,7 @@ public final class KeyHistories {
     synchronized void stored(String node, LocalRecord record) {
         KeyHistory history = of(record.key());
         List<Version> changed = history.stored(node, record);
+        keepWithinLimit(record.key());
         journal.append("key", new View(record.key(), changed, history.heads(), history.holdings()));
     }
 
@@ -96,14 +103,26 @@ public final class KeyHistories {
         List<String> heads = history.heads();
         List<Version> found = new ArrayList<>();
         for (String sibling : siblings) {
-            var value = Json.value(sibling);
+            String value = Json.normalized(sibling);
             history.versions().stream()
                     .filter(version -> Objects.equals(version.value(), value) && !found.contains(version))
                     .reduce((a, b) -> heads.contains(a.id()) && !heads.contains(b.id()) ? a : b)
                     .ifPresent(found::add);
         }
         history.remember(context.toToken(), found.stream().map(Version::id).toList());
+        keepWithinLimit(key);
         return found;
+    }
+
+    /** Shrinks the largest histories, after that of a key has grown. */
+    private void keepWithinLimit(String key) {
+        chars.put(key, of(key).chars());
+        while (chars.values().stream().mapToLong(Long::longValue).sum() > CHARS_MAX) {
+            String largest = Collections.max(chars.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
+            of(largest).shrink();
+            chars.put(largest, of(largest).chars());
+        }
     }
 
     /** Returns the history of a key; empty if no version is known. */
@@ -129,12 +148,14 @@ public final class KeyHistories {
         return keys.containsKey(key);
     }
 
-    /** Starts to record the events of a key. Evicts the same keys as {@link WatchedKeys}. */
+    /** Starts to record the events of a key. Evicts no key that {@link WatchedKeys} still has. */
     public synchronized void watch(String key) {
         KeyHistory known = keys.remove(key);
         keys.put(key, known == null ? new KeyHistory(text) : known);
         if (keys.size() > WatchedKeys.KEYS_MAX) {
-            keys.remove(keys.keySet().iterator().next());
+            String oldest = keys.keySet().iterator().next();
+            keys.remove(oldest);
+            chars.remove(oldest);
         }
     }
 }

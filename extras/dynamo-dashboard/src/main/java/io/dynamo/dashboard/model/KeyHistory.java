@@ -1,6 +1,5 @@
 package io.dynamo.dashboard.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.LocalRecord;
 import io.dynamo.api.LocalRecord.ClockEntry;
 import io.dynamo.api.LocalRecord.LocalVersion;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -29,6 +29,9 @@ public final class KeyHistory {
     private static final int VERSIONS_MAX = 200;
     private static final int CONTEXTS_MAX = 400;
 
+    /** What a small object is assumed to cost. */
+    private static final int ITEM_CHARS = 100;
+
     /**
      * One node's copy of the key.
      *
@@ -41,7 +44,7 @@ public final class KeyHistory {
     /** A write through the dashboard: its version is recognised by coordinator and value. */
     private record Write(
             String coordinator,
-            @Nullable JsonNode value,
+            @Nullable String value,
             List<String> parents,
             String context,
             CompletableFuture<Version> version) {}
@@ -64,7 +67,7 @@ public final class KeyHistory {
      * @return the versions that are new, or have new details
      */
     List<Version> stored(String node, LocalRecord record) {
-        LocalRecord before = records.put(node, record);
+        LocalRecord before = records.put(node, withoutValues(record));
         if (record.versions().isEmpty()) {
             records.remove(node);
         }
@@ -88,6 +91,31 @@ public final class KeyHistory {
         return changed;
     }
 
+    /** The versions have the values, once for all nodes. */
+    private static LocalRecord withoutValues(LocalRecord record) {
+        List<LocalVersion> bare = record.versions().stream()
+                .map(version -> new LocalVersion(version.writtenBy(), version.writtenAt(), Optional.empty()))
+                .toList();
+        return new LocalRecord(record.store(), record.key(), bare, record.clock(), record.detached(), record.hintFor());
+    }
+
+    /** Estimates the memory of the versions and contexts, in characters. */
+    long chars() {
+        return versions.values().stream()
+                        .mapToLong(version -> ITEM_CHARS * (1L + version.seen().size())
+                                + Objects.toString(version.value(), "").length())
+                        .sum()
+                + seenBy.keySet().stream()
+                        .mapToLong(context -> ITEM_CHARS + (long) context.length())
+                        .sum();
+    }
+
+    /** Forgets the oldest version and the oldest context. */
+    void shrink() {
+        versions.keySet().stream().findFirst().ifPresent(versions::remove);
+        seenBy.keySet().stream().findFirst().ifPresent(seenBy::remove);
+    }
+
     private Version describe(LocalVersion version, LocalRecord record) {
         Version.Entry dot = entry(version.writtenBy());
         // A version without siblings has seen every other write that its record knows.
@@ -98,7 +126,7 @@ public final class KeyHistory {
         return new Version(
                 dot(version.writtenBy()),
                 "v" + ++count,
-                version.value().map(text).map(Json::value).orElse(null),
+                version.value().map(text).map(Json::normalized).orElse(null),
                 dot.node(),
                 dot,
                 seen,
@@ -146,7 +174,7 @@ public final class KeyHistory {
     CompletableFuture<Version> written(String coordinator, @Nullable String value, String given, String got) {
         Write write = new Write(
                 NodeIds.shown(coordinator),
-                value == null ? null : Json.value(value),
+                value == null ? null : Json.normalized(value),
                 seenBy.getOrDefault(given, List.of()),
                 got,
                 new CompletableFuture<>());

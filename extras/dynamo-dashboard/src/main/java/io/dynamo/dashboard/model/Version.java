@@ -2,7 +2,7 @@ package io.dynamo.dashboard.model;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonRawValue;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id identifies the write in the cluster
  * @param name {@code v1} for the key's first observed version, and so on
- * @param value null for a tombstone
+ * @param value its JSON text, which is much smaller than a tree; null for a tombstone
  * @param dot the write itself: its coordinator, and its number there
  * @param seen the writes that its writer had seen
  * @param parents the ids of the versions that it replaced
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record Version(
         String id,
         String name,
-        @Nullable JsonNode value,
+        @JsonRawValue @Nullable String value,
         String coordinator,
         Entry dot,
         List<Entry> seen,

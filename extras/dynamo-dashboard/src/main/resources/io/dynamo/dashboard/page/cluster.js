@@ -185,6 +185,7 @@ export class Cluster {
     this.waiting = state.hints;
     this.partitions = state.partitions;
     this.mode = state.mode;
+    this.showsValues = state.showsValues;
     this.members = state.members;
     if (this.owners.length && this.settled !== this.members.number) this.settle().then(() => this.emit({ type: "change" }), () => { this.settled = -1; });
   }
@@ -207,7 +208,8 @@ export class Cluster {
     if (!this.places.has(key)) await this.locate(key);
     // An event names all the newest versions, but describes only those that are new.
     const heads = this.details.get(key)?.heads;
-    if (heads ? this.latest(key).length < heads.length : this.isListing || this.keys.has(key)) await this.refresh(key);
+    // A real cluster may list no keys, and watches only the last few.
+    if (!this.can.write || (heads ? this.latest(key).length < heads.length : this.isListing || this.keys.has(key))) await this.refresh(key);
     this.tidy();
   }
 
@@ -242,6 +244,7 @@ export class Cluster {
     this.versions.set(key, [...known.values()].sort((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1))).slice(-200));
     this.details.set(key, { heads, holdings });
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
+    if (!this.can.write && !this.heads(key).length) this.keys.delete(key);
     this.tidy();
   }
 
@@ -412,8 +415,9 @@ export class Cluster {
   // --- faults
 
   isUp(id) { return !!this.nodes.get(id)?.up; }
-  /** In another process: what such a node holds and believes is not known here. */
-  isElsewhere(id) { return !!this.nodes.get(id)?.elsewhere; }
+  /** The dashboard cannot ask it: what such a node holds and believes is not known here. */
+  isUnseen(id) { return !!this.nodes.get(id)?.unseen; }
+  get unseen() { return this.ids.filter((id) => this.isUnseen(id)); }
   isLeaving(id) { return !!this.nodes.get(id)?.leaving; }
   isPaused(id) { return !!this.nodes.get(id)?.paused; }
   get slowDisks() { return this.ids.filter((id) => this.nodes.get(id).diskDelayMillis); }

@@ -1,6 +1,6 @@
 // @ts-check
 // What each node believes of the others, and how the last news got around.
-import { colour, h, onColour, s, token } from "./draw.js";
+import { colour, h, initials, onColour, s, token } from "./draw.js";
 import { and } from "./requests.js";
 
 const ROUND = 1000; // milliseconds
@@ -20,7 +20,7 @@ export function drawGossip(root, { cluster, rumour }) {
       h("span", { class: "visually-hidden" }, words), h("span", { "aria-hidden": "true" }, mark, belief.state === "up" ? "" : h("small", {}, ` ${age} s`)));
   };
   const rows = ids.map((id) => h("tr", { class: cluster.isUp(id) ? "" : "silent" }, h("th", { scope: "row" }, token(id)),
-    cluster.isElsewhere(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is not seen here: it is in another process` }, "elsewhere") : ids.map((other) => cell(id, other))));
+    cluster.isUnseen(id) ? h("td", { class: "belief", colspan: ids.length, title: `What ${id} believes is unknown: the dashboard cannot ask it` }, "not seen") : ids.map((other) => cell(id, other))));
   const matrix = h("table", { class: ids.length > 8 ? "beliefs dense" : "beliefs" }, h("thead", {}, h("tr", {}, h("td", {}, ""), ids.map((id) => h("th", { scope: "col" }, token(id))))), h("tbody", {}, rows));
   root.replaceChildren(h("div", { class: "gossip" },
     h("div", {}, spread(cluster, rumour && h("button", { type: "button", id: "rumour", "aria-disabled": String(rumour.isOff), onclick: () => rumour.isOff || rumour.run() }, rumour.text))),
@@ -75,8 +75,8 @@ function spread(cluster, button) {
   /** @type {News} */
   const { title, of, how, knows } = heard.at > own.at - 2 * ROUND ? heard : own;
   if (!knows.length) return [h("h3", {}, "News"), button, h("p", { class: "muted" }, "None yet. Each second, each node compares what it knows with one other, chosen at random.")];
-  // A node in another process is known to know only if it told others.
-  const seen = of.filter((id) => !cluster.isElsewhere(id) || knows.some((one) => one.id === id));
+  // A node that is not seen is known to know only if it told others.
+  const seen = of.filter((id) => !cluster.isUnseen(id) || knows.some((one) => one.id === id));
   const all = seen.length < of.length ? `${and(seen)} ${seen.length === 1 ? "knows" : "know"}` : `${of.length === cluster.ids.length ? "All" : "All others"} know`;
   const last = Math.max(...doublings(knows).map(({ after }) => after));
   const count = knows.length < seen.length ? `${knows.length} of ${seen.length} ${knows.length === 1 ? "knows" : "know"}.` : `${all} ${last ? `after ${seconds(last)}` : "at once"}.`;
@@ -98,9 +98,9 @@ function picture(cluster, knows, label) {
     ? `M${x(by)} ${y(rowOf(id))}Q${(x(by) + x(id)) / 2} ${y(rowOf(id)) + step} ${x(id)} ${y(rowOf(id))}`
     : `M${x(by)} ${y(rowOf(id) - 1)}L${x(id)} ${y(rowOf(id))}`);
   const disc = (id, row) => {
-    if (rowOf(id) < 0 || rowOf(id) > row) return !cluster.isElsewhere(id) && s("circle", { class: "unaware", cx: x(id), cy: y(row), r: isDense ? 2 : 4 });
+    if (rowOf(id) < 0 || rowOf(id) > row) return !cluster.isUnseen(id) && s("circle", { class: "unaware", cx: x(id), cy: y(row), r: isDense ? 2 : 4 });
     return [s("circle", { cx: x(id), cy: y(row), r: radius, fill: colour(id) }, s("title", {}, id)),
-      !isDense && s("text", { x: x(id), y: y(row) + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, id)];
+      !isDense && s("text", { x: x(id), y: y(row) + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, initials(id))];
   };
   const row = ({ after, count }, i) => [s("text", { x: 0, y: y(i) + 4.5, class: "round" }, after ? seconds(after) : "start"), ids.map((id) => disc(id, i)),
     s("text", { x: width, y: y(i) + 4.5, class: "knowing", "text-anchor": "end" }, String(count))];

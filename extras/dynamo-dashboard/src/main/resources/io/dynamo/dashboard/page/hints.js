@@ -1,6 +1,7 @@
 // @ts-check
 // Which node keeps hints for which owner, until it can be handed over.
 import { h, token } from "./draw.js";
+import { and } from "./requests.js";
 
 const SHOWN_MAX = 100;
 
@@ -16,7 +17,10 @@ export function drawHints(root, { cluster }) {
     ...Object.entries(kept).filter(([target, count]) => count > hints.filter((hint) => hint.holder === id && hint.target === target).length).map(([target, count]) => [id, "keeps", count, "for", target]),
     ...Object.entries(missedWrites).map(([target, count]) => [id, "still has to send", count, "to", target])]);
   const more = totals.map(([id, does, count, word, target]) => h("li", {}, token(id), h("span", {}, `${does} ${count.toLocaleString("en")} ${count === 1 ? "write" : "writes"} ${word}`), token(target, cluster.isUp(target) ? "" : "off")));
+  const unknown = cluster.unseen.length ? `The dashboard cannot ask ${and(cluster.unseen)}: more writes may wait there.` : "";
+  const nothing = unknown ? `No write waits at the nodes that answer. ${unknown}`
+    : `Nothing waits. When a node is down, a fallback node keeps its writes, with a hint that names the owner.${cluster.can.fail ? " Kill one, and put." : ""}`;
   root.replaceChildren(rows.length || more.length
-    ? h("div", {}, h("ul", { class: "hints" }, more, rows), h("p", { class: "finding" }, "They are handed over as soon as the node answers again."))
-    : h("p", { class: "empty" }, "Nothing waits. When a node is down, a fallback node keeps its writes, with a hint that names the owner. Kill one, and put."));
+    ? h("div", {}, h("ul", { class: "hints" }, more, rows), h("p", { class: "finding" }, `They are handed over as soon as the node answers again. ${unknown}`.trim()))
+    : h("p", { class: "empty" }, nothing));
 }

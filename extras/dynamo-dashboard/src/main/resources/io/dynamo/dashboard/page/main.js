@@ -70,7 +70,8 @@ const openKey = (key) => (page.opening = attempt(async () => {
 
 /** Said again if the owners change before anything else is said. */
 function sayOwners() {
-  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, "The next N nodes clockwise from a key lead its preference list.");
+  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will keep" : cluster.config.n === 1 ? "keeps" : "keep"} ${page.key}`, cluster.showsValues ? "The next N nodes clockwise from a key lead its preference list."
+    : "Type a key to see its versions. This dashboard may not list the keys of this store, and shows only the sizes of values.");
   page.ownersSaid = cluster.primaries(page.key).join();
 }
 
@@ -82,7 +83,7 @@ function showLegend() {
     sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
     sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is out of reach"),
     sign(h("span", { class: "chip old" }, "v1"), "an old copy: this node has missed something"),
-    cluster.ids.some((id) => cluster.isElsewhere(id)) && sign(h("span", { class: "chip elsewhere" }, "elsewhere"), "a node in another process: what it holds is not seen here"),
+    !cluster.can.fail && sign(h("span", { class: "chip unseen" }, "not seen"), "a node that the dashboard cannot ask: what it holds is unknown"),
     sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches in their owners’ colours; each dot is a key`)));
 }
 
@@ -325,6 +326,7 @@ function render() {
 }
 
 function renderHealth() {
+  const silent = cluster.unseen.filter((id) => cluster.isUp(id));
   const paused = cluster.ids.filter((id) => cluster.isPaused(id));
   const down = cluster.ids.filter((id) => !cluster.isUp(id) && !paused.includes(id));
   const waits = waitingWords(cluster);
@@ -333,8 +335,8 @@ function renderHealth() {
   const disks = cluster.slowDisks;
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
   const change = changeWords(cluster);
-  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", waits].filter(Boolean);
-  $("health").textContent = parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
+  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot ask ${and(silent)}` : "", waits].filter(Boolean);
+  $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot ask any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
   $("heal").hidden = !cluster.can.fail || !cluster.isBroken;
 }
@@ -395,7 +397,7 @@ function renderAfter() {
 }
 
 /** Whether the owners of the key hold different versions of it. */
-const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isElsewhere(id)).some((id, _, all) => cluster.compare(page.key, all[0], id).differs);
+const differs = () => cluster.primaries(page.key).filter((id) => !cluster.isUnseen(id)).some((id, _, all) => cluster.compare(page.key, all[0], id).differs);
 
 function renderTabs() {
   const news = { versions: cluster.heads(page.key).length > 1, hints: cluster.hints().length > 0, trees: differs(), gossip: cluster.isAnyoneWrong() };
@@ -564,6 +566,15 @@ async function followAddress(usualKey) {
   showTab(tab);
 }
 
+/** In a real cluster the page is one of several, at stores/NAME/. */
+function showStore() {
+  const store = location.pathname.split("/").at(-2);
+  document.title = `${store} · Dynamo`;
+  $("place").replaceChildren(h("a", { href: "../../" }, "Cluster"), " / ", h("b", {}, store));
+  $("place").hidden = false;
+  $("key").maxLength = 1024;
+}
+
 async function start() {
   $("value").value = JSON.stringify({ item: EXAMPLES[0] });
   try {
@@ -582,7 +593,7 @@ async function start() {
   guide = createGuide(ui, createTours(ui));
   cluster.on(listen);
   tall.onchange = render;
-  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await put(); };
+  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.can.write ? put() : get()); };
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
   $("get").onclick = get;
@@ -593,7 +604,8 @@ async function start() {
   document.body.classList.toggle("read-only", !cluster.can.write);
   document.body.classList.toggle("no-faults", !cluster.can.fail);
   document.querySelector(".story").hidden = !cluster.can.fail;
-  const usualKey = cluster.can.write ? page.key : cluster.keys.keys().next().value ?? page.key;
+  const usualKey = cluster.can.write ? page.key : cluster.keys.keys().next().value ?? "any-key";
+  if (!cluster.can.write) showStore();
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);

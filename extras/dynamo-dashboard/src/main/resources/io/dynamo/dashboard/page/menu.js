@@ -12,7 +12,7 @@ const situation = (cluster, id) => JSON.stringify([cluster.isUp(id), cluster.isP
 function about(cluster, id) {
   const { partitions, hints, diskDelayMillis: slow } = cluster.nodes.get(id);
   const kept = Object.values(hints).reduce((a, b) => a + b, 0);
-  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isElsewhere(id) && "It is in another process.",
+  return [`Owns ${partitions} of ${cluster.partitions} partitions.`, cluster.isUnseen(id) && `The dashboard cannot ask it: ${cluster.nodes.get(id).unseen}.`,
     kept && `Keeps ${kept} ${kept === 1 ? "write" : "writes"} for others.`, slow && `Its disk needs ${slow} ms more for each write.`].filter(Boolean).join(" ");
 }
 

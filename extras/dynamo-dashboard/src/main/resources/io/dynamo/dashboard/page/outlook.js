@@ -32,7 +32,7 @@ export function outlook(cluster, key, config) {
 const holds = ({ own, hint }, version) => [...own, ...(hint?.versions ?? [])].includes(version);
 
 function unreadable(cluster, key) {
-  if (cluster.ids.some((id) => cluster.isElsewhere(id))) return "";
+  if (cluster.unseen.length) return "";
   const holdings = cluster.holdings(key);
   const gone = cluster.heads(key).findLast((version) => !cluster.ids.some((id) => cluster.isUp(id) && holds(holdings[id], version)));
   return gone ? `No running node has ${gone.name}.` : "";
@@ -46,7 +46,7 @@ function doubtful(cluster, key, { n, r }) {
   const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
   if (isBroken && cluster.ids.length > n) return "Stand-ins can miss the last write.";
   const holdings = cluster.holdings(key);
-  const owners = cluster.primaries(key).filter((id) => !cluster.isElsewhere(id));
+  const owners = cluster.primaries(key).filter((id) => !cluster.isUnseen(id));
   const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);
   return rare ? `A read can miss ${rare.name}.` : "";
 }

@@ -1,6 +1,6 @@
 // @ts-check
 // The stage: the ring outside, the nodes inside, and what travels between them.
-import { chevron, colour, curve, h, isStill, onColour, polar, s, slice, whenReleased } from "./draw.js";
+import { chevron, colour, curve, h, initials, isStill, onColour, polar, s, slice, whenReleased } from "./draw.js";
 import { carried } from "./message.js";
 
 const BAND = 10;
@@ -104,7 +104,7 @@ export function createRing(root, cluster, act, player) {
       const down = !cluster.isUp(id);
       return s("g", { class: `cell ${keeps ? "keeps" : ""} ${again ? "again" : ""} ${down ? "down" : ""}`, style: `--c:${colour(id)};--on:${onColour(id)}` },
         s("path", { d: chevron(x, y, inner, outer, from + 0.0014, from + CELL - 0.0014, 8 / (2 * Math.PI * radius), i === 0) }),
-        s("text", { x: tx, y: ty + 5, "text-anchor": "middle" }, id));
+        s("text", { x: tx, y: ty + 5, "text-anchor": "middle" }, initials(id)));
     });
     const owners = until(primaries.length) * CELL;
     const afterFlag = (Math.min(view.key.length, 20) * 7.9 + 48) / 2 / (2 * Math.PI * (outer + 7));
@@ -151,8 +151,9 @@ export function createRing(root, cluster, act, player) {
     for (const id of cluster.ids) {
       if (!items.has(id)) {
         const item = h("li", { class: "node", style: `--c:${colour(id)};--on:${onColour(id)}` },
-          h("button", { type: "button", class: "disc", onclick: () => act.open(id), onpointerenter: () => about(id), onpointerleave: () => about("") }, id),
+          h("button", { type: "button", class: "disc", onclick: () => act.open(id), onpointerenter: () => about(id), onpointerleave: () => about("") }, initials(id)),
           h("div", { class: "chips" }),
+          id !== initials(id) && h("div", { class: "id", title: id }, id),
           h("button", { type: "button", class: "power", "data-node": id, onclick: () => act.power(id) }));
         items.set(id, item);
         list.append(item);
@@ -174,13 +175,13 @@ export function createRing(root, cluster, act, player) {
     item.style.setProperty("--in-y", String(inY));
     item.classList.toggle("down", !up);
     item.classList.toggle("entry", view.entry === id);
-    const chips = cluster.isElsewhere(id) ? [h("span", { class: "chip elsewhere" }, "elsewhere")] : [
+    const chips = cluster.isUnseen(id) ? [h("span", { class: "chip unseen" }, "not seen")] : [
       ...few(own).map((name) => h("span", { class: `chip ${old ? "old" : own.length > 1 ? "sibling" : ""}` }, name)),
-      ...(hint ? [h("span", { class: "chip hint" }, `${few(hint.versions).join(" ")} for ${hint.for.join(", ")}`)] : []),
+      ...(hint ? [h("span", { class: "chip hint" }, `${few(hint.versions).join(" ")} for ${hint.for.map(initials).join(", ")}`)] : []),
     ];
     item.querySelector(".chips").replaceChildren(...chips);
     const holds = (own.length ? own.map(({ name }) => name) : chips.map((chip) => chip.textContent)).join(", ");
-    const more = cluster.isElsewhere(id) ? ", in another process" : holds ? `, holds ${holds}` : "";
+    const more = cluster.isUnseen(id) ? ", not seen" : holds ? `, holds ${holds}` : "";
     item.querySelector(".disc").setAttribute("aria-label", `Node ${id}, ${up ? "up" : "down"}${more}`);
     const power = item.querySelector(".power");
     power.textContent = up ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive";

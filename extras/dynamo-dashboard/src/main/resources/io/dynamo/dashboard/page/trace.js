@@ -1,6 +1,6 @@
 // @ts-check
 // One request, or one hand-over, as a sequence: a row for each who took part, time to the right.
-import { colour, onColour, s } from "./draw.js";
+import { colour, initials, onColour, s } from "./draw.js";
 import { purpose, route } from "./message.js";
 import { millis } from "./requests.js";
 
@@ -35,7 +35,7 @@ export function createTrace(root, inspect) {
     head = s("line", { class: "head", y1: TOP, y2: height - 4, visibility: "hidden" });
     const lanes = rows.map((id) => s("g", { class: id === "you" ? "" : `lane ${SILENT.includes(story.outcome?.[id]) ? "down" : ""}` },
       s("line", { class: "lane-line", x1: left - 8, x2: right, y1: y(id), y2: y(id) }),
-      id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, id)]));
+      id === "you" ? s("text", { x: 0, y: y(id) + 4.5 }, "You") : [s("circle", { cx: 12, cy: y(id), r: 10.5, style: `--c:${colour(id)}` }), s("text", { class: "letter", x: 12, y: y(id) + 4.5, "text-anchor": "middle", style: `--on:${onColour(id)}` }, initials(id))]));
     const arrows = story.messages.map((message) => target(message, arrow(message, scale, y)));
     const quorum = story.quorumAt && story.ok ? moment(story, scale(story.quorumAt), height, left, right) : [];
     const words = rows.map((id) => s("text", { class: `outcome ${/keeps it/.test(said(id)) ? "hint" : ""}`, x: right + 14, y: y(id) + 4.5 }, said(id)));

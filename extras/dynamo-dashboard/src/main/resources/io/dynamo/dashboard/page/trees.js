@@ -1,16 +1,16 @@
 // @ts-check
 // The hash trees of two replicas, side by side; what differs is lit from the root down.
-import { colour, h, onColour, s, token } from "./draw.js";
+import { colour, h, initials, onColour, s, token } from "./draw.js";
 import { and } from "./requests.js";
 
 /** @param {HTMLElement} root */
 export function drawTrees(root, { cluster, key, pair, choose, compare }) {
-  const hidden = cluster.primaries(key).filter((id) => cluster.isElsewhere(id));
+  const hidden = cluster.primaries(key).filter((id) => cluster.isUnseen(id));
   const owners = cluster.primaries(key).filter((id) => !hidden.includes(id));
   const pairs = owners.flatMap((a, i) => owners.slice(i + 1).map((b) => [a, b]));
   if (!pairs.length) {
     root.replaceChildren(h("p", { class: "empty" }, hidden.length
-      ? `The trees of ${and(hidden)} are in other processes, and not seen here. The nodes compare them all the same.`
+      ? `The dashboard cannot ask ${and(hidden)}, so it has no two trees to compare.`
       : "With N = 1 there is no other replica to compare with."));
     return;
   }
@@ -80,7 +80,7 @@ function picture({ a, b, key, keys, levels, label }, width) {
     return [...parts,
       name && s("path", { class: `branch ${isDifferent ? "lit" : ""}`, d: `M${above} ${y.at(-1) + 12}V${bottom - 14}` }),
       name && s("text", { class: "leaf", x: Math.min(Math.max(above, left + 60), left + side - 60), y: bottom + 2, "text-anchor": "middle" }, label(id, name)),
-      s("circle", { cx: left + 11, cy: y[0], r: 11, fill: colour(id) }), s("text", { x: left + 11, y: y[0] + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, id)].filter(Boolean);
+      s("circle", { cx: left + 11, cy: y[0], r: 11, fill: colour(id) }), s("text", { x: left + 11, y: y[0] + 4.5, "text-anchor": "middle", style: `fill:${onColour(id)};font-weight:700` }, initials(id))].filter(Boolean);
   };
   const signs = rows.map((row, depth) => s("text", { class: isDifferent ? "sign lit" : "sign", x: width / 2, y: y[depth] + 6, "text-anchor": "middle" }, row.some(differ) ? "≠" : "="));
   return s("svg", { class: "trees", width, height: bottom + 12, role: "img", "aria-label": `The trees of ${a} and ${b} are ${isDifferent ? "different" : "equal"}` }, ...half(a, 0, "a"), ...half(b, side + gap, "b"), ...signs);

@@ -1,6 +1,6 @@
 // @ts-check
 // The history of a key: versions, what each of them replaced, and what was never decided.
-import { h, s, token } from "./draw.js";
+import { h, initials, s, token } from "./draw.js";
 import { mergeForm } from "./merge.js";
 import { and } from "./requests.js";
 
@@ -11,7 +11,7 @@ const VALUE_MAX = 300; // characters
 
 const names = (versions) => and(versions.map(({ name }) => name));
 const subscript = (number) => [...String(number)].map((digit) => String.fromCharCode(0x2080 + Number(digit))).join("");
-const actor = ({ node, incarnation }) => `${node || "↻"}${incarnation ? subscript(incarnation) : ""}`;
+const actor = ({ node, incarnation }) => `${initials(node || "↻")}${incarnation ? subscript(incarnation) : ""}`;
 const badge = (entry) => (entry.node ? token(entry.node, "", actor(entry)) : h("span", { class: "token retry" }, actor(entry)));
 const counters = ({ from = 1, counter }) => (from === counter ? `${counter}` : `${from}–${counter}`);
 const hasSeen = ({ seen }, { write }) => seen.some((entry) => actor(entry) === actor(write) && (entry.from ?? 1) <= write.counter && write.counter <= entry.counter);
@@ -28,8 +28,9 @@ export const drawValues = (values) => values.map(({ name, value }) => h("span", 
 export function drawVersions(root, { cluster, key, chosen, choose, merge, canFollow }) {
   const written = cluster.versions.get(key) ?? [];
   if (!written.length) {
-    root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isElsewhere(id))
-      ? "The nodes that keep this key are in other processes: its versions are not seen here."
+    root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
+      ? "The dashboard cannot ask the nodes that keep this key, so its versions are unknown."
+      : !cluster.can.write ? "No node that answers has a version of this key. Type another key."
       : "No versions yet. The first put makes v1, and each one after it a new version."));
     return;
   }

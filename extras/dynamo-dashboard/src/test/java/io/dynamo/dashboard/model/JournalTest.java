@@ -2,35 +2,35 @@ package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalTest {
 
     private record Said(String text) {}
 
     @Test
-    void listener_getsMissedThenNewEvents_inOrder() {
+    void after_returnsTheMissedEvents_inOrder() throws InterruptedException {
         Journal journal = new Journal(0);
-        journal.append("said", new Said("one"));
-        journal.append("said", new Said("two"));
-        List<Journal.Entry> heard = new ArrayList<>();
-        assertThat(journal.listen(1, heard::add)).isTrue();
-        journal.append("said", new Said("three"));
+        Stream.of("one", "two", "three").forEach(text -> journal.append("said", new Said(text)));
+        List<Journal.Entry> heard = journal.after(1, 0).orElseThrow();
         assertThat(heard).extracting(Journal.Entry::number).containsExactly(2L, 3L);
         assertThat(heard.get(1).json()).isEqualTo("{\"number\":3,\"type\":\"said\",\"data\":{\"text\":\"three\"}}");
+        assertThat(journal.after(3, 0)).contains(List.of());
     }
 
-    @Test
-    void listen_afterMissingMoreThanIsKept_returnsFalse() {
+    @ParameterizedTest
+    @CsvSource({"10001, 1", "11, 100000"})
+    void after_missingMoreThanIsKept_isEmpty(int events, int chars) throws InterruptedException {
         Journal journal = new Journal(0);
-        for (int i = 0; i < 10_001; i++) {
-            journal.append("said", new Said("x"));
+        for (int i = 0; i < events; i++) {
+            journal.append("said", new Said("x".repeat(chars)));
         }
-        List<Journal.Entry> heard = new ArrayList<>();
-        assertThat(journal.listen(0, heard::add)).isFalse();
-        assertThat(heard).isEmpty();
-        assertThat(journal.listen(99_999, heard::add)).isFalse();
+        assertThat(journal.after(0, 0)).isEmpty();
+        assertThat(journal.after(events - 1, 0).orElseThrow()).hasSize(1);
+        assertThat(journal.after(99_999, 0)).isEmpty();
     }
 }

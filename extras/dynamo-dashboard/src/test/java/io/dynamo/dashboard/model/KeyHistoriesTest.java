@@ -32,6 +32,28 @@ class KeyHistoriesTest {
         assertThat(histories.isWatched("k1")).isFalse();
     }
 
+    @Test
+    void largeValues_ofTwoKeys_stayWithinTheLimit_andLeaveSmallHistoriesAlone() {
+        histories.watch("k");
+        histories.stored("a", record("1", "2"));
+        List<String> large = List.of("one", "two");
+        for (int counter = 1; counter <= 30; counter++) {
+            ClockEntry dot = new ClockEntry("a", "a1", counter);
+            LocalVersion version = new LocalVersion(
+                    dot, Instant.EPOCH, Optional.of("x".repeat(100_000).getBytes(StandardCharsets.UTF_8)));
+            large.forEach(key -> histories.stored(
+                    "a", new LocalRecord("data", key, List.of(version), List.of(dot), List.of(), List.of())));
+        }
+
+        List<Version> kept = large.stream()
+                .flatMap(key -> histories.view(key).orElseThrow().versions().stream())
+                .toList();
+        assertThat(kept.stream().mapToLong(version -> version.value().length()).sum())
+                .isBetween(KeyHistories.CHARS_MAX / 2, KeyHistories.CHARS_MAX);
+        assertThat(kept).filteredOn(version -> version.name().equals("v30")).hasSize(2);
+        assertThat(histories.view("k").orElseThrow().versions()).hasSize(2);
+    }
+
     /** Events can be lost, so a write may never be reported. */
     @Test
     void cancelledWrite_isNotMatchedToALaterVersionWithItsValue() {

@@ -1,4 +1,4 @@
-package io.dynamo.dashboard.backend;
+package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.DynamoNode;
@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * Writes other keys into the partition of a key, so that its Merkle trees have something to compare (Dynamo §4.7). The
  * names differ in their final number: {@code order_137} is a neighbour of {@code order_9}.
  */
-record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
+record Neighbours(DynamoNode node) {
 
     /** Few enough not to slow down other requests. */
     private static final int WRITERS = 8;
@@ -25,7 +25,7 @@ record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
 
     /** Writes the neighbours that do not exist yet, and returns their number. */
     CompletionStage<Integer> write(String key, int count) {
-        AsyncStore<V> store = shown.of(node).async();
+        AsyncStore<String> store = new EmbeddedAccess(node).store().async();
         PlacedKey place = place(key);
         String stem = key.replaceFirst("\\d+$", "");
         Iterator<String> names = IntStream.iterate(1, number -> number + 1)
@@ -45,15 +45,14 @@ record Neighbours<V>(DynamoNode node, ShownStore<V> shown) {
     }
 
     private PlacedKey place(String key) {
-        return node.inspect().place(shown.name(), key);
+        return node.inspect().place(EmbeddedAccess.STORE, key);
     }
 
     /** Waits for all replicas, so that a node that is killed next has missed no write. */
-    private CompletionStage<Integer> add(AsyncStore<V> store, String key, int n) {
+    private CompletionStage<Integer> add(AsyncStore<String> store, String key, int n) {
         return store.get(key)
                 .thenCompose(found -> found.siblings().isEmpty()
-                        ? store.put(key, shown.fromJson().apply(VALUE), found.context(), Option.w(n))
-                                .thenApply(ignored -> 1)
+                        ? store.put(key, VALUE, found.context(), Option.w(n)).thenApply(ignored -> 1)
                         : CompletableFuture.completedFuture(0));
     }
 }

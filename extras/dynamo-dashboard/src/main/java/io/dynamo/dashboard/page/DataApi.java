@@ -1,4 +1,4 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Context;
@@ -10,6 +10,7 @@ import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Failures;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
@@ -119,15 +120,18 @@ final class DataApi {
     }
 
     /** {@code GET /api/data}. */
-    Object keys(io.javalin.http.Context ctx) {
+    Object keys(HttpCall call) {
+        if (!backend.showsValues()) {
+            return new Keys(List.of(), false);
+        }
         List<String> keys = backend.anyNode().keys(KEYS_MAX + 1);
         return new Keys(ring.placed(keys.stream().limit(KEYS_MAX).sorted().toList()), keys.size() <= KEYS_MAX);
     }
 
     /** {@code GET /api/data/{key}}. */
-    Object get(io.javalin.http.Context ctx) {
-        String key = Input.key(ctx);
-        String entry = entry(key, Optional.ofNullable(ctx.queryParam("node")));
+    Object get(HttpCall call) {
+        String key = Input.key(call);
+        String entry = entry(key, Optional.ofNullable(call.queryParam("node")));
         watch(key);
         Traced<NodeAccess.Found> done =
                 traced(Operation.GET, entry, key, () -> node(entry).get(key));
@@ -158,7 +162,7 @@ final class DataApi {
     /** Removes the matching version from the list, because two siblings may have the same value. */
     private static Sibling sibling(JsonNode value, List<Version> versions) {
         Optional<Version> own = versions.stream()
-                .filter(version -> value.equals(version.value()))
+                .filter(version -> value.toString().equals(version.value()))
                 .findFirst();
         own.ifPresent(versions::remove);
         return own.map(version -> new Sibling(
@@ -167,29 +171,29 @@ final class DataApi {
     }
 
     /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */
-    Object put(io.javalin.http.Context ctx) {
-        String key = Input.key(ctx);
-        JsonNode body = Json.read(ctx.bodyAsBytes());
-        if (ctx.bodyAsBytes().length == 0) {
+    Object put(HttpCall call) {
+        String key = Input.key(call);
+        JsonNode body = Json.read(call.bodyAsBytes());
+        if (call.bodyAsBytes().length == 0) {
             throw Problem.badInput("value", "(no body)", "a JSON value, or an object with the field value");
         }
-        JsonNode value = body == null ? Json.value(ctx.body()) : body;
-        Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
-        Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
+        JsonNode value = body == null ? Json.value(call.body()) : body;
+        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
         if (value.isObject() && value.has("value")) {
             Input.onlyFields(value, PUT_FIELDS);
-            context = Input.text(value, "context").or(() -> Optional.ofNullable(ctx.queryParam("context")));
-            node = Input.text(value, "node").or(() -> Optional.ofNullable(ctx.queryParam("node")));
+            context = Input.text(value, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
+            node = Input.text(value, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
             value = value.get("value");
         }
         return write(key, value.toString(), Input.context(context), node);
     }
 
     /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
-    Object delete(io.javalin.http.Context ctx) {
-        String key = Input.key(ctx);
-        Optional<String> context = Optional.ofNullable(ctx.queryParam("context"));
-        Optional<String> node = Optional.ofNullable(ctx.queryParam("node"));
+    Object delete(HttpCall call) {
+        String key = Input.key(call);
+        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
         return write(
                 key, null, context.isPresent() ? Input.context(context) : currentContext(key, entry(key, node)), node);
     }
@@ -249,9 +253,6 @@ final class DataApi {
         if (asked.isPresent()) {
             String id =
                     ring.known(asked.get()).orElseThrow(() -> Problem.badInput("node", asked.get(), ring.knownIds()));
-            if (backend.isElsewhere(id)) {
-                throw Problem.badInput("node", NodeIds.shown(id), "a node of this process");
-            }
             if (!backend.leaving().contains(id)) {
                 node(id);
                 return id;

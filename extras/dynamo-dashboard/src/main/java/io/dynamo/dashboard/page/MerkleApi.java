@@ -1,4 +1,4 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.NodeInspector.PlacedKey;
@@ -6,6 +6,7 @@ import io.dynamo.api.NodeInspector.Root;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.Comparisons;
@@ -14,7 +15,6 @@ import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.KeyHistory;
 import io.dynamo.dashboard.model.RingComparison;
 import io.dynamo.dashboard.model.TreeComparison;
-import io.javalin.http.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +90,8 @@ final class MerkleApi {
     }
 
     /** {@code GET /api/merkle}: the replicas of the whole ring, or those of one key. */
-    Object compare(Context ctx) {
-        String key = ctx.queryParam("key");
+    Object compare(HttpCall call) {
+        String key = call.queryParam("key");
         if (key == null) {
             return new All(wholeRing(), comparisons.differing(), comparisons.equal());
         }
@@ -108,7 +108,7 @@ final class MerkleApi {
         List<Comparisons.Result> exchanges = comparisons.differing().stream()
                 .filter(result -> result.partition() == place.partition())
                 .toList();
-        TreeComparison trees = trees(ctx, place.partition());
+        TreeComparison trees = trees(call, place.partition());
         return new Compared(key, place.partition(), pairs, trees.levels(), trees.keys(), trees.keyCount(), exchanges);
     }
 
@@ -133,22 +133,22 @@ final class MerkleApi {
                 .thenCompose(open -> open.inspect().roots(store));
     }
 
-    private TreeComparison trees(Context ctx, int partition) {
-        Optional<NodeAccess> a = node(ctx, "a");
-        Optional<NodeAccess> b = node(ctx, "b");
+    private TreeComparison trees(HttpCall call, int partition) {
+        Optional<NodeAccess> a = node(call, "a");
+        Optional<NodeAccess> b = node(call, "b");
         return a.isEmpty() || b.isEmpty() ? TreeComparison.NONE : TreeComparison.of(a.get(), b.get(), store, partition);
     }
 
-    private Optional<NodeAccess> node(Context ctx, String name) {
-        String asked = ctx.queryParam(name);
+    private Optional<NodeAccess> node(HttpCall call, String name) {
+        String asked = call.queryParam(name);
         return asked == null
                 ? Optional.empty()
                 : backend.node(ring.known(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
     }
 
     /** {@code POST /api/merkle/compare}: runs an exchange now. */
-    Object exchange(Context ctx) {
-        PlacedKey place = ring.place(key(ctx));
+    Object compareNow(HttpCall call) {
+        PlacedKey place = ring.place(key(call));
         long repaired = owner(place)
                 .inspect()
                 .compareNow(place.partition())
@@ -160,8 +160,8 @@ final class MerkleApi {
     }
 
     /** {@code POST /api/merkle/hold}: postpones the regular exchanges of a key's partition. */
-    Object hold(Context ctx) {
-        String key = key(ctx);
+    Object hold(HttpCall call) {
+        String key = key(call);
         int partition = ring.place(key).partition();
         held.add(partition);
         backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
@@ -181,8 +181,8 @@ final class MerkleApi {
     }
 
     /** {@code POST /api/merkle/fill}: adds keys to the partition of a key. */
-    Object fill(Context ctx) {
-        String key = key(ctx);
+    Object fill(HttpCall call) {
+        String key = key(call);
         PlacedKey place = ring.place(key);
         int written = owner(place).fill(key, NEIGHBOURS).toCompletableFuture().join();
         if (written > 0) {
@@ -191,8 +191,8 @@ final class MerkleApi {
         return new Filled(place.partition(), NEIGHBOURS, written);
     }
 
-    private static String key(Context ctx) {
-        JsonNode body = Input.object(ctx);
+    private static String key(HttpCall call) {
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("key"));
         return Input.key("key", Input.text(body, "key").orElse(""));
     }

@@ -1,5 +1,6 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
@@ -10,7 +11,6 @@ import io.dynamo.dashboard.model.EventReceiver;
 import io.dynamo.dashboard.model.GossipNews;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
-import io.javalin.http.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,19 +39,19 @@ final class InsightApi {
     }
 
     /** {@code GET /api/cluster}. */
-    Object cluster(Context ctx) {
+    Object cluster(HttpCall call) {
         return watch.publish();
     }
 
     /** {@code GET /api/versions/{key}}. */
-    Object versions(Context ctx) {
-        String key = Input.key(ctx);
+    Object versions(HttpCall call) {
+        String key = Input.key(call);
         return histories.view(key).orElseThrow(() -> unknown(key));
     }
 
     /** {@code DELETE /api/versions/{key}}. */
-    Object forget(Context ctx) {
-        String key = Input.key(ctx);
+    Object forget(HttpCall call) {
+        String key = Input.key(call);
         return histories.forgetReplaced(key).orElseThrow(() -> unknown(key));
     }
 
@@ -60,19 +60,20 @@ final class InsightApi {
     }
 
     /** {@code GET /api/gossip}. */
-    Object gossip(Context ctx) {
+    Object gossip(HttpCall call) {
         Map<String, Map<String, ClusterState.Belief>> beliefs = new TreeMap<>();
         watch.state().nodes().forEach(node -> beliefs.put(node.id(), node.beliefs()));
         return new Gossip(beliefs, parts.gossip().last(TALKS_MAX));
     }
 
     /** {@code GET /api/events}. */
-    Object events(Context ctx) {
-        return new Events(log.lines(query(ctx, "after", Long.MAX_VALUE, 0), (int) query(ctx, "limit", LINES_MAX, 200)));
+    Object events(HttpCall call) {
+        return new Events(
+                log.lines(query(call, "after", Long.MAX_VALUE, 0), (int) query(call, "limit", LINES_MAX, 200)));
     }
 
-    private static long query(Context ctx, String name, long max, long defaultValue) {
-        String text = ctx.queryParam(name);
+    private static long query(HttpCall call, String name, long max, long defaultValue) {
+        String text = call.queryParam(name);
         if (text == null) {
             return defaultValue;
         }
@@ -84,8 +85,8 @@ final class InsightApi {
     }
 
     /** {@code GET /api/traces/{id}}. */
-    Object trace(Context ctx) {
-        String id = ctx.pathParam("id");
+    Object trace(HttpCall call) {
+        String id = call.pathParam();
         return (id.matches("\\d{1,18}") ? parts.traces().find(Long.parseLong(id)) : Optional.<RequestTrace>empty())
                 .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.shown(id) + " any more"));
     }

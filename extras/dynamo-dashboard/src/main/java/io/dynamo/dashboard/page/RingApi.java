@@ -1,4 +1,4 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Move;
@@ -6,11 +6,11 @@ import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
-import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +58,7 @@ final class RingApi {
     }
 
     /** {@code GET /api/ring}. Also answers while all nodes are down, so that a new page can revive them. */
-    Object ring(Context ctx) {
+    Object ring(HttpCall call) {
         ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::noNodeRunning);
         Placement placement = layout.placement();
         List<String> owners = NodeIds.shown(placement.owners());
@@ -67,8 +67,8 @@ final class RingApi {
     }
 
     /** {@code GET /api/ring/key/{key}}. */
-    Object key(Context ctx) {
-        String key = Input.key(ctx);
+    Object key(HttpCall call) {
+        String key = Input.key(call);
         PlacedKey place = place(key);
         List<String> list = NodeIds.shown(place.preferenceList());
         return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));

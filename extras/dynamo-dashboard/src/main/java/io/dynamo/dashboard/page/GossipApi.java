@@ -1,4 +1,4 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.ClusterAdmin;
@@ -6,11 +6,11 @@ import io.dynamo.api.StoreQuorum;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
-import io.javalin.http.Context;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -40,8 +40,8 @@ final class GossipApi {
     }
 
     /** {@code POST /api/gossip}: one node changes R, and tells no other. */
-    Object start(Context ctx) {
-        JsonNode body = Input.object(ctx);
+    Object start(HttpCall call) {
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("node", "r"));
         String asked = Input.text(body, "node").orElse("");
         NodeAccess node = ring.known(asked)

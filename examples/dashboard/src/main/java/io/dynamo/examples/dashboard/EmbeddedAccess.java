@@ -1,24 +1,30 @@
-package io.dynamo.dashboard.backend;
+package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterView;
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.NodeInspector;
 import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.dashboard.backend.NodeAccess;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Accesses a node of this process. */
-public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements NodeAccess {
+record EmbeddedAccess(DynamoNode node) implements NodeAccess {
 
-    private Store<V> store() {
-        return shown.of(node);
+    /** The store of the example: JSON texts, whose siblings the user merges. */
+    static final String STORE = "data";
+
+    Store<String> store() {
+        return node.store(STORE, Codec.utf8(), Reconciler.siblings());
     }
 
     @Override
@@ -28,17 +34,17 @@ public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements
 
     @Override
     public Found getFromAll(String key) {
-        int n = node.inspect().place(shown.name(), key).n();
+        int n = node.inspect().place(STORE, key).n();
         return found(store().get(key, Option.r(n), Option.pr(n)));
     }
 
-    private Found found(ReadResult<V> read) {
-        return new Found(read.siblings().stream().map(shown.toJson()).toList(), read.context());
+    private Found found(ReadResult<String> read) {
+        return new Found(read.siblings(), read.context());
     }
 
     @Override
     public WriteResult put(String key, String value, Context seen) {
-        return store().put(key, shown.fromJson().apply(value), seen);
+        return store().put(key, value, seen);
     }
 
     @Override
@@ -48,7 +54,7 @@ public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements
 
     @Override
     public CompletionStage<Integer> fill(String key, int count) {
-        return new Neighbours<>(node, shown).write(key, count);
+        return new Neighbours(node).write(key, count);
     }
 
     @Override
@@ -61,7 +67,7 @@ public record EmbeddedAccess<V>(DynamoNode node, ShownStore<V> shown) implements
     @Override
     public List<PlacedKey> places(List<String> keys) {
         NodeInspector inspector = node.inspect();
-        return keys.stream().map(key -> inspector.place(shown.name(), key)).toList();
+        return keys.stream().map(key -> inspector.place(STORE, key)).toList();
     }
 
     @Override

@@ -1,10 +1,11 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.ClusterFaults;
 import io.dynamo.dashboard.backend.ClusterFaults.Fault;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.load.FaultInjector;
@@ -12,8 +13,6 @@ import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
-import io.javalin.http.Context;
-import io.javalin.http.HttpStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,29 +43,29 @@ final class FaultsApi {
         this.injector = injector;
     }
 
-    private String node(Context ctx) {
-        return ring.existing(ctx.pathParam("id"));
+    private String node(HttpCall call) {
+        return ring.existing(call.pathParam());
     }
 
     /** {@code POST /api/nodes/{id}/kill}. */
-    Object kill(Context ctx) {
-        return injector.kill(node(ctx));
+    Object kill(HttpCall call) {
+        return injector.kill(node(call));
     }
 
     /** {@code POST /api/nodes/{id}/pause}. */
-    Object pause(Context ctx) {
-        return injector.pause(node(ctx));
+    Object pause(HttpCall call) {
+        return injector.pause(node(call));
     }
 
     /** {@code POST /api/nodes/{id}/revive}. */
-    Object revive(Context ctx) {
-        return injector.revive(node(ctx));
+    Object revive(HttpCall call) {
+        return injector.revive(node(call));
     }
 
     /** {@code POST /api/nodes/{id}/disk}. */
-    Object disk(Context ctx) {
-        String id = node(ctx);
-        JsonNode body = Input.object(ctx);
+    Object disk(HttpCall call) {
+        String id = node(call);
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("delayMillis"));
         int millis = Input.number(body, "delayMillis", 0, DISK_MILLIS_MAX).orElse(0);
         injector.slowDisk(id, Duration.ofMillis(millis));
@@ -74,8 +73,8 @@ final class FaultsApi {
     }
 
     /** {@code POST /api/cluster/config}. */
-    Object configure(Context ctx) {
-        JsonNode body = Input.object(ctx);
+    Object configure(HttpCall call) {
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("n", "r", "w"));
         Config now = watch.config();
         int n = Input.number(body, "n", 1, backend.ids().size()).orElse(now.n());
@@ -88,14 +87,14 @@ final class FaultsApi {
         }
         log.add(Kind.NODE, "N becomes " + n + ", R " + next.r() + " and W " + next.w(), List.of());
         if (!watch.configure(next)) {
-            ctx.status(HttpStatus.ACCEPTED);
+            call.status(202);
         }
         return watch.config();
     }
 
     /** {@code POST /api/network}. */
-    Object network(Context ctx) {
-        JsonNode body = Input.object(ctx);
+    Object network(HttpCall call) {
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, LINK_FIELDS);
         List<String> from = nodes(body, "from");
         List<String> to = nodes(body, "to");

@@ -1,4 +1,4 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.ClusterAdmin.Member;
@@ -8,12 +8,12 @@ import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.MemberChange;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
-import io.javalin.http.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,8 +74,8 @@ final class MembersApi implements AutoCloseable {
     }
 
     /** {@code GET /api/nodes/plan}: what would move if a node were added or, with {@code ?remove=}, removed. */
-    Object plan(Context ctx) {
-        String leaving = ctx.queryParam("remove");
+    Object plan(HttpCall call) {
+        String leaving = call.queryParam("remove");
         return plan(leaving == null ? arrival() : departure(ring.existing(leaving)));
     }
 
@@ -126,18 +126,18 @@ final class MembersApi implements AutoCloseable {
     }
 
     /** {@code POST /api/nodes}. */
-    Object add(Context ctx) {
+    Object add(HttpCall call) {
         MemberChange change = arrival();
-        return begin(ctx, change, "joining", "has joined", () -> join(change.node()));
+        return begin(call, change, "joining", "has joined", () -> join(change.node()));
     }
 
     /** {@code DELETE /api/nodes/{id}}. A running node hands over its partitions first. */
-    Object remove(Context ctx) {
-        MemberChange change = departure(ring.existing(ctx.pathParam("id")));
-        return begin(ctx, change, "leaving", "has left", () -> depart(change));
+    Object remove(HttpCall call) {
+        MemberChange change = departure(ring.existing(call.pathParam()));
+        return begin(call, change, "leaving", "has left", () -> depart(change));
     }
 
-    private synchronized Plan begin(Context ctx, MemberChange change, String doing, String done, Runnable work) {
+    private synchronized Plan begin(HttpCall call, MemberChange change, String doing, String done, Runnable work) {
         Plan plan = plan(change);
         String node = plan.node();
         if (change.kind() != MemberChange.Kind.JOIN) {
@@ -157,7 +157,7 @@ final class MembersApi implements AutoCloseable {
             log.add(Kind.NODE, end, List.of(node));
             watch.end(end);
         });
-        ctx.status(ACCEPTED);
+        call.status(ACCEPTED);
         return plan;
     }
 

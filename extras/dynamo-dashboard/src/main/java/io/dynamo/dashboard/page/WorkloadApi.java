@@ -1,10 +1,10 @@
-package io.dynamo.dashboard;
+package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.load.Chaos;
 import io.dynamo.dashboard.load.Workload;
-import io.javalin.http.Context;
 import java.util.List;
 
 /** Starts and stops background writes and random faults. */
@@ -22,13 +22,13 @@ final class WorkloadApi implements AutoCloseable {
     }
 
     /** {@code GET /api/workload}. */
-    Object progress(Context ctx) {
+    Object progress(HttpCall call) {
         return workload.progress();
     }
 
     /** {@code POST /api/workload}. */
-    Object start(Context ctx) {
-        JsonNode body = Input.object(ctx);
+    Object start(HttpCall call) {
+        JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("writesPerSecond", "chaos"));
         int rate = Input.number(body, "writesPerSecond", 1, RATE_MAX).orElse(RATE);
         boolean isChaotic = Input.flag(body, "chaos", false);
@@ -42,7 +42,7 @@ final class WorkloadApi implements AutoCloseable {
     }
 
     /** {@code DELETE /api/workload}. Existing faults remain. */
-    Object stop(Context ctx) {
+    Object stop(HttpCall call) {
         chaos.stop();
         workload.stop();
         return workload.progress();

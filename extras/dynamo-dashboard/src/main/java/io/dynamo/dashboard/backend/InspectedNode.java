@@ -1,0 +1,153 @@
+package io.dynamo.dashboard.backend;
+
+import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.ClusterView;
+import io.dynamo.api.Context;
+import io.dynamo.api.LocalRecord;
+import io.dynamo.api.NodeInspector;
+import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.WriteResult;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.internal.Question;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads from a member of a real cluster by asking it questions. It changes nothing.
+ *
+ * @param view the view that the member has sent last
+ */
+record InspectedNode(InspectedCluster cluster, ClusterView view) implements NodeAccess, NodeInspector {
+
+    /** Each place names all members, so an answer about more keys could exceed a frame. */
+    private static final int PLACES_MAX = 200;
+
+    private <A> CompletableFuture<A> ask(Question<A> question) {
+        return cluster.ask(view.node(), question);
+    }
+
+    private <A> A answer(Question<A> question) {
+        try {
+            return ask(question).join();
+        } catch (CompletionException e) {
+            throw Problem.of(
+                            e.getCause() instanceof SecurityException ? 403 : 503,
+                            "No answer",
+                            InspectedCluster.reason(e))
+                    .exception();
+        }
+    }
+
+    @Override
+    public Found get(String key) {
+        Question.Siblings read = answer(new Question.Get(cluster.store(), key, cluster.showsValues()));
+        return new Found(read.values().stream().map(cluster::text).toList(), Context.fromToken(read.context()));
+    }
+
+    @Override
+    public List<String> keys(int max) {
+        List<String> keys = new ArrayList<>();
+        byte[] next = {};
+        do {
+            Question.KeyPage page = answer(new Question.Keys(cluster.store(), next));
+            keys.addAll(page.keys());
+            next = page.next();
+        } while (next.length > 0 && keys.size() < max);
+        return keys.subList(0, Math.min(max, keys.size()));
+    }
+
+    @Override
+    public List<PlacedKey> places(List<String> keys) {
+        List<PlacedKey> places = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += PLACES_MAX) {
+            places.addAll(answer(new Question.Places(
+                    cluster.store(), keys.subList(from, Math.min(from + PLACES_MAX, keys.size())))));
+        }
+        return places;
+    }
+
+    @Override
+    public PlacedKey place(String store, String key) {
+        return places(List.of(key)).get(0);
+    }
+
+    @Override
+    public Membership members() {
+        return answer(new Question.Members());
+    }
+
+    @Override
+    public NodeInspector inspect() {
+        return this;
+    }
+
+    @Override
+    public Placement placement() {
+        return answer(new Question.Owners());
+    }
+
+    @Override
+    public CompletionStage<List<Root>> roots(String store) {
+        return ask(new Question.Roots(store));
+    }
+
+    @Override
+    public CompletionStage<List<TreeNode>> tree(String store, int partition, String path) {
+        return ask(new Question.Tree(store, partition, path));
+    }
+
+    @Override
+    public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
+        return ask(new Question.Leaves(store, partition, path, cluster.watched()));
+    }
+
+    @Override
+    public CompletionStage<LocalRecord> record(String store, String key) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public Found getFromAll(String key) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public WriteResult put(String key, String value, Context seen) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public WriteResult delete(String key, Context seen) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public CompletionStage<Integer> fill(String key, int count) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public CompletionStage<Long> compareNow(int partition) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public void postponeComparisons(int partition, Duration time) {
+        throw ClusterBackend.readOnly();
+    }
+
+    @Override
+    public CompletionStage<Long> changeByGossip(StoreQuorum quorum) {
+        throw ClusterBackend.readOnly();
+    }
+}

@@ -1,0 +1,51 @@
+package io.dynamo.dashboard.backend;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.document.Document;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.spi.JsonDocuments;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Converts stored values into text for the page. */
+public final class ShownValues {
+
+    private static final Optional<JsonDocuments> DOCUMENTS =
+            ServiceLoader.load(JsonDocuments.class).findFirst();
+
+    /** What a node sends in place of a value that is large or must not be shown. */
+    private static final Pattern SIZE = Pattern.compile("\\(\\d+ bytes\\)");
+
+    private static final Pattern BINARY = Pattern.compile("[\\x{FFFD}\\p{Cntrl}&&\\S]");
+
+    private ShownValues() {}
+
+    /** Shows text as it is, a document as JSON if {@code dynamo-json} is present, and other bytes by their number. */
+    public static String any(byte[] value) {
+        String text = new String(value, StandardCharsets.UTF_8);
+        return BINARY.matcher(text).find()
+                ? orSize(value, bytes -> DOCUMENTS.orElseThrow().show(Document.CODEC.decode(bytes)))
+                : text;
+    }
+
+    /** Shows values as the JSON of an object that the application makes of them. */
+    public static <V> Function<byte[], String> of(Codec<V> codec, Function<? super V, ?> shown) {
+        return value -> {
+            String text = new String(value, StandardCharsets.UTF_8);
+            return SIZE.matcher(text).matches()
+                    ? text
+                    : orSize(value, bytes -> Json.write(shown.apply(codec.decode(bytes))));
+        };
+    }
+
+    private static String orSize(byte[] value, Function<byte[], String> text) {
+        try {
+            return text.apply(value);
+        } catch (RuntimeException notDecoded) {
+            return "(" + value.length + " bytes)";
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.dynamo.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.dashboard.http.Json;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the dashboard in an application that runs node a of three, and reaches the others only as its members. */
+class DashboardTest {
+
+    private static final String TOKEN = "correct horse battery";
+
+    private static LocalCluster cluster;
+    private static Dashboard dashboard;
+
+    @BeforeAll
+    static void start() {
+        cluster = DynamoNode.local(
+                3, DynamoConfig.empty().with("cluster.partitions", 4).with("request.timeout", "10s"));
+        for (String name : List.of("notes", "wages")) {
+            Store<String> store = cluster.node("b").store(name, Codec.utf8(), Reconciler.siblings());
+            store.put("{x}alice", "secret", Context.none(), Option.w(3));
+            store.put("{x}bob", "secret", Context.none(), Option.w(3));
+            store.delete(
+                    "{x}gone", store.put("{x}gone", "secret", Context.none()).context(), Option.w(3));
+        }
+        dashboard = Dashboard.of(cluster.node("a"))
+                .showValues("notes")
+                .hostName("console.example")
+                .start(0);
+        eventually(() -> assertThat(cluster.node("a").admin().stores()).hasSize(2));
+    }
+
+    @AfterAll
+    static void stop() {
+        dashboard.close();
+        cluster.close();
+    }
+
+    @Test
+    void allowedStore_showsValuesOfEveryMember_andListsNoDeletedKey() throws IOException {
+        assertThat(json("/stores/notes/api/data").findValuesAsText("key")).containsExactly("{x}alice", "{x}bob");
+        assertThat(json("/stores/notes/api/data/%7Bx%7Dalice")
+                        .at("/siblings/0/value")
+                        .asText())
+                .isEqualTo("secret");
+        eventually(() -> {
+            JsonNode history = json("/stores/notes/api/versions/%7Bx%7Dalice");
+            assertThat(history.at("/holdings").fieldNames()).toIterable().containsExactly("A", "B", "C");
+            assertThat(history.at("/versions/0/value").asText()).isEqualTo("secret");
+        });
+        assertThat(get("/stores/notes/api/merkle?key=%7Bx%7Dalice&a=B&b=C"))
+                .contains("alice", "\"keyCount\":3")
+                .doesNotContain("gone");
+    }
+
+    @Test
+    void otherStore_showsVersions_butNeitherValuesNorKeys() throws IOException {
+        assertThat(json("/stores/wages/api/data").at("/keys")).isEmpty();
+        assertThat(get("/stores/wages/api/data/%7Bx%7Dalice"))
+                .contains("(6 bytes)")
+                .doesNotContain("secret");
+        eventually(() -> assertThat(get("/stores/wages/api/versions/%7Bx%7Dalice"))
+                .contains("(6 bytes)")
+                .doesNotContain("secret"));
+        assertThat(get("/stores/wages/api/merkle?key=%7Bx%7Dalice&a=B&b=C"))
+                .contains("alice")
+                .doesNotContain("bob");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET /, localhost:1, 200",
+        "GET /api/overview, 127.0.0.1, 200",
+        "GET /stores/notes/, console.example:443, 200",
+        "GET /stores/notes, localhost, 302",
+        "GET /stores/notes/main.js, localhost, 200",
+        "GET /, evil.example, 403",
+        "GET /stores/notes/api/cluster, evil.example, 403",
+        "GET /stores/unknown/api/cluster, localhost, 404",
+        "GET /../Dashboard.class, localhost, 404",
+        "PUT /stores/notes/api/data/k, localhost, 403",
+        "DELETE /stores/notes/api/nodes/B, localhost, 403",
+        "POST /stores/notes/api/cluster/config, localhost, 403"
+    })
+    void request_getsItsStatus(String request, String host, int status) throws IOException {
+        assertThat(send(dashboard, request, "Host: " + host)).startsWith("HTTP/1.1 " + status);
+    }
+
+    @Test
+    void otherAddress_withoutAGoodToken_isRefused() {
+        assertThatThrownBy(() -> Dashboard.of(cluster.node("a"))
+                        .address("0.0.0.0")
+                        .start(0)
+                        .close())
+                .hasMessageStartingWith("address = 0.0.0.0; allowed:");
+        assertThatThrownBy(() -> Dashboard.of(cluster.node("a")).token("short")).hasMessageContaining("at least 16");
+    }
+
+    @Test
+    void token_isDemandedOfEveryRequest() throws IOException {
+        try (Dashboard guarded = Dashboard.of(cluster.node("a")).token(TOKEN).start(0)) {
+            for (String request : List.of("GET /", "GET /api/overview", "GET /stores/notes/api/cluster")) {
+                assertThat(send(guarded, request, "Host: localhost"))
+                        .startsWith("HTTP/1.1 401")
+                        .contains("Basic realm");
+                assertThat(send(guarded, request, login(TOKEN + "x"))).startsWith("HTTP/1.1 401");
+                assertThat(send(guarded, request, login(TOKEN))).startsWith("HTTP/1.1 200");
+            }
+        }
+    }
+
+    private static String login(String password) {
+        return "Host: localhost\r\nAuthorization: Basic "
+                + Base64.getEncoder().encodeToString(("me:" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** An application may close a dashboard and keep its node. */
+    @Test
+    void close_withAnOpenPage_leavesNothingRunningOrRetained() throws IOException {
+        WeakReference<?> closed = openAndClose();
+
+        eventually(() -> {
+            System.gc();
+            assertThat(closed.get()).isNull();
+        });
+    }
+
+    /** Returns a reference to an object that only the dashboard holds. */
+    private static WeakReference<?> openAndClose() throws IOException {
+        Supplier<DynamoNode> node = new AtomicReference<>(cluster.node("a"))::get;
+        Dashboard own = Dashboard.of(node).start(0);
+        try (Socket page = open(own, "GET /stores/notes/api/stream", "Host: localhost")) {
+            assertThat(page.getInputStream().read()).isEqualTo('H');
+            own.close();
+            page.getInputStream().readAllBytes();
+        }
+        return new WeakReference<>(node);
+    }
+
+    private static void eventually(ThrowingRunnable check) {
+        await().atMost(Duration.ofSeconds(30)).pollDelay(Duration.ZERO).untilAsserted(check);
+    }
+
+    private static JsonNode json(String path) throws IOException {
+        String answer = get(path);
+        return Json.value(answer.substring(answer.indexOf("\r\n\r\n")));
+    }
+
+    private static String get(String path) throws IOException {
+        return send(dashboard, "GET " + path, "Host: localhost");
+    }
+
+    private static String send(Dashboard to, String request, String headers) throws IOException {
+        try (Socket socket = open(to, request, headers)) {
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** The JDK's client does not let a test choose the {@code Host}. */
+    private static Socket open(Dashboard to, String request, String headers) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.port());
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream()
+                .write((request + " HTTP/1.1\r\nConnection: close\r\n" + headers + "\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII));
+        return socket;
+    }
+}
