@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {
             ServeCommand.class,
+            DashboardCommand.class,
             PutCommand.class,
             GetCommand.class,
             DeleteCommand.class,

@@ -1,0 +1,92 @@
+package io.dynamo.server;
+
+import io.dynamo.client.DynamoClient;
+import io.dynamo.dashboard.Dashboard;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Serves the dashboard of a cluster until the process is stopped. */
+@Command(
+        name = "dashboard",
+        description = {
+            "Shows the whole cluster in the browser, until Ctrl-C stops it.",
+            "It changes nothing. With TLS it needs the right admin."
+        },
+        footer = {
+            "%nExamples:",
+            "  dynamo dashboard --connect 127.0.0.1:7101",
+            "  dynamo dashboard --show-values carts",
+            "  dynamo dashboard --address 0.0.0.0 --token-file token.txt"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class DashboardCommand implements Callable<Integer> {
+
+    @ParentCommand
+    private DynamoCommand dynamo;
+
+    @Option(
+            names = "--port",
+            paramLabel = "N",
+            defaultValue = "8001",
+            description = "0 for any free port. Default: ${DEFAULT-VALUE}.")
+    private int port;
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            defaultValue = "127.0.0.1",
+            description = "The address to listen on. Any but loopback needs --token-file. Default: ${DEFAULT-VALUE}.")
+    private String address;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "A file with the password of the dashboard, 16 characters or more.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--host-name",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Names by which browsers reach it, besides localhost.")
+    private List<String> hostNames = new ArrayList<>();
+
+    @Option(
+            names = "--show-values",
+            paramLabel = "STORE",
+            split = ",",
+            description = "Lists the keys of these stores, and shows their values.")
+    private List<String> shownStores = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        try (DynamoClient client = dynamo.connect();
+                Dashboard dashboard = settings(client).start(port)) {
+            String host = address.equals("127.0.0.1") || address.equals("0.0.0.0") ? "localhost" : address;
+            dynamo.out().println("Open http://" + host + ":" + dashboard.port() + "/ in a browser; Ctrl-C stops");
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
+    }
+
+    private Dashboard.Builder settings(DynamoClient client) throws IOException {
+        Dashboard.Builder settings = Dashboard.of(client).address(address);
+        hostNames.forEach(settings::hostName);
+        shownStores.forEach(settings::showValues);
+        return tokenFile == null
+                ? settings
+                : settings.token(Files.readString(tokenFile).strip());
+    }
+}
