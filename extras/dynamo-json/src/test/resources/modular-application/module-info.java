@@ -1,4 +1,5 @@
 module game {
+    requires io.dynamo.dashboard;
     requires io.dynamo.json;
     requires io.dynamo.transport.grpc;
 

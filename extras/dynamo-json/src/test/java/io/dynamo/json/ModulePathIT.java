@@ -43,6 +43,7 @@ class ModulePathIT {
                         "io.dynamo.api.document",
                         "io.dynamo.backup",
                         "io.dynamo.client",
+                        "io.dynamo.dashboard",
                         "io.dynamo.json",
                         "io.dynamo.metrics",
                         "io.dynamo.spi");
@@ -69,7 +70,9 @@ class ModulePathIT {
                 .start();
         try {
             int status = game.waitFor();
-            assertThat(directory.resolve("output")).content(UTF_8).contains("Player[name=Alice, coins=5]");
+            assertThat(directory.resolve("output"))
+                    .content(UTF_8)
+                    .contains("Player[name=Alice, coins=5]", "\"healthy\":", "\"coins\":5", "<!doctype html>");
             assertThat(status).isZero();
         } finally {
             game.destroyForcibly();
