@@ -1,8 +1,11 @@
-# One node, as mvn package has built it. README.md says how to run it.
+# The command dynamo, as mvn package has built it. deploy/README.md says how to run it.
 FROM eclipse-temurin:17-jre
-WORKDIR /dynamo
-COPY target/lib lib
-COPY target/dynamo.jar conf/container.conf ./
-EXPOSE 7101
-ENTRYPOINT ["java", "-jar", "dynamo.jar"]
-CMD ["serve", "--config", "container.conf"]
+RUN useradd --uid 10001 --no-create-home dynamo && install -d -o dynamo /data /backups
+COPY target/lib /opt/dynamo/lib
+COPY target/dynamo.jar deploy/container.conf /opt/dynamo/
+COPY deploy/dynamo /usr/local/bin/
+# A number, so that Kubernetes can tell that it is not root.
+USER 10001
+EXPOSE 7101 7180
+ENTRYPOINT ["dynamo"]
+CMD ["serve", "--config", "/opt/dynamo/container.conf", "--http-port", "7180"]
