@@ -214,6 +214,8 @@ public final class Dashboard implements AutoCloseable {
             call.status(302);
             call.send("text/plain", new byte[0]);
         } else if (!StorePage.FILES.send(call, store.group(2), "index.html")) {
+            // Even a read makes the nodes work.
+            OriginCheck.requireSameOrigin(call::header);
             pages.serve(call, store.group(1), store.group(2));
         }
     }

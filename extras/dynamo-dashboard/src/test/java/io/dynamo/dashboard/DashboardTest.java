@@ -14,6 +14,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.dashboard.http.Json;
+import io.dynamo.internal.Question;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +113,30 @@ class DashboardTest {
     })
     void request_getsItsStatus(String request, String host, int status) throws IOException {
         assertThat(send(dashboard, request, "Host: " + host)).startsWith("HTTP/1.1 " + status);
+    }
+
+    @Test
+    void otherSite_mayLinkToThePage_butNotReadAKey() throws IOException {
+        String foreign = "Host: localhost\r\nSec-Fetch-Site: cross-site";
+
+        assertThat(send(dashboard, "GET /stores/notes/", foreign)).startsWith("HTTP/1.1 200");
+        assertThat(send(dashboard, "GET /stores/notes/api/data/k", foreign)).startsWith("HTTP/1.1 403");
+    }
+
+    @Test
+    @Tag("nightly")
+    void keyThatTheNodesNoLongerWatch_showsNoStaleVersions() throws IOException {
+        Store<String> store = cluster.node("b").store("wages", Codec.utf8(), Reconciler.siblings());
+        store.put("old", "1", Option.w(3));
+        get("/stores/wages/api/data/old");
+        eventually(() -> assertThat(get("/stores/wages/api/versions/old")).contains("(1 bytes)"));
+        for (int i = 0; i < Question.Events.KEYS_MAX; i++) {
+            get("/stores/wages/api/data/other" + i);
+        }
+
+        store.put("old", "22", Option.w(3));
+
+        assertThat(get("/stores/wages/api/versions/old")).doesNotContain("(1 bytes)");
     }
 
     @Test

@@ -126,6 +126,11 @@ public interface ClusterBackend extends AutoCloseable {
     /** Makes all nodes emit events for a key, also after a restart. Only the last keys stay watched. */
     void watch(String key);
 
+    /** Returns how many keys stay watched. */
+    default int watchedMax() {
+        return WatchedKeys.KEYS_MAX;
+    }
+
     @Override
     void close();
 }

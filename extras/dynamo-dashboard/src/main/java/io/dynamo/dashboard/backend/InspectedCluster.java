@@ -229,6 +229,11 @@ public final class InspectedCluster implements ClusterBackend {
     }
 
     @Override
+    public int watchedMax() {
+        return Events.KEYS_MAX;
+    }
+
+    @Override
     public void close() {
         threads.shutdownNow();
         noFaults.close();

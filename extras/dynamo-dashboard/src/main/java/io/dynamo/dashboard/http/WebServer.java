@@ -38,6 +38,10 @@ public final class WebServer implements AutoCloseable {
     public WebServer(InetSocketAddress address, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
         // The JDK has no other switch for this. Without it, each response waits 40 ms for an acknowledgement.
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
+        if (!address.getAddress().isLoopbackAddress()) {
+            // Otherwise strangers could hold all threads with requests that they never finish.
+            System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+        }
         try {
             http = HttpServer.create(address, 0);
         } catch (IOException e) {

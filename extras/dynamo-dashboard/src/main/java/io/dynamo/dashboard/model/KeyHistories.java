@@ -39,11 +39,14 @@ public final class KeyHistories {
     static final long CHARS_MAX = 2_000_000;
 
     private final Journal journal;
+    private final int keysMax;
     private final Function<byte[], String> text;
     private final Map<String, KeyHistory> keys = new LinkedHashMap<>();
     private final Map<String, Long> chars = new HashMap<>();
 
-    public KeyHistories(Journal journal, Function<byte[], String> text) {
+    /** {@code keysMax} is the number of keys that the nodes watch: any further history would go stale. */
+    public KeyHistories(Journal journal, Function<byte[], String> text, int keysMax) {
+        this.keysMax = keysMax;
         this.journal = journal;
         this.text = text;
     }
@@ -152,7 +155,7 @@ public final class KeyHistories {
     public synchronized void watch(String key) {
         KeyHistory known = keys.remove(key);
         keys.put(key, known == null ? new KeyHistory(text) : known);
-        if (keys.size() > WatchedKeys.KEYS_MAX) {
+        if (keys.size() > keysMax) {
             String oldest = keys.keySet().iterator().next();
             keys.remove(oldest);
             chars.remove(oldest);

@@ -46,6 +46,7 @@ public final class OpenPages implements AutoCloseable {
     private final Supplier<ClusterAdmin> admin;
     private final Map<String, Function<byte[], String>> values;
     private final Map<String, Open> open = new HashMap<>();
+    private final Object opening = new Object();
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("dashboard-pages"));
 
@@ -66,28 +67,40 @@ public final class OpenPages implements AutoCloseable {
         }
     }
 
-    private synchronized Open acquire(String store) {
-        Open one = open.get(store);
-        if (one == null) {
-            one = create(store);
-            open.put(store, one);
-        }
-        one.requests++;
-        return one;
+    private Open acquire(String store) {
+        return enter(store).orElseGet(() -> {
+            // Opening waits for the members. The pages that are open go on meanwhile.
+            synchronized (opening) {
+                return enter(store).orElseGet(() -> create(store));
+            }
+        });
+    }
+
+    private synchronized Optional<Open> enter(String store) {
+        Optional<Open> known = Optional.ofNullable(open.get(store));
+        known.ifPresent(one -> one.requests++);
+        return known;
     }
 
     private Open create(String store) {
         if (admin.get().stores().stream().noneMatch(known -> known.name().equals(store))) {
             throw Problem.notFound("there is no store " + store);
         }
+        return add(store, new Open(new InspectedCluster(admin, store, Optional.ofNullable(values.get(store))), store));
+    }
+
+    private synchronized Open add(String store, Open one) {
         if (open.size() == OPEN_MAX) {
             closeIdle(0);
         }
         if (open.size() == OPEN_MAX || timer.isShutdown()) {
+            one.close();
             throw Problem.of(503, "Not now", "the pages of " + OPEN_MAX + " stores are open: close one")
                     .exception();
         }
-        return new Open(new InspectedCluster(admin, store, Optional.ofNullable(values.get(store))), store);
+        open.put(store, one);
+        one.requests++;
+        return one;
     }
 
     private synchronized void release(Open one) {

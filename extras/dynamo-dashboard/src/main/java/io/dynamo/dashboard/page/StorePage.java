@@ -46,7 +46,7 @@ public final class StorePage implements AutoCloseable {
     /** Begins to follow a store; {@code text} converts its values. */
     public StorePage(ClusterBackend backend, String store, Function<byte[], String> text, Can can) {
         EventLog log = new EventLog(journal);
-        KeyHistories histories = new KeyHistories(journal, text);
+        KeyHistories histories = new KeyHistories(journal, text, backend.watchedMax());
         EventReceiver.Parts parts =
                 new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
         this.can = can;

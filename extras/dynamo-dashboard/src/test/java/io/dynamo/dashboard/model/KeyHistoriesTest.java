@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class KeyHistoriesTest {
 
     private final KeyHistories histories =
-            new KeyHistories(new Journal(0), value -> new String(value, StandardCharsets.UTF_8));
+            new KeyHistories(new Journal(0), value -> new String(value, StandardCharsets.UTF_8), WatchedKeys.KEYS_MAX);
 
     @Test
     void recentlyWatchedKey_outlivesOlderKeys() {
