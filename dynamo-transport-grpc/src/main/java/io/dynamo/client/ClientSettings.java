@@ -107,7 +107,7 @@ record ClientSettings(
         for (String text : texts) {
             String seed = text.trim();
             int colon = seed.lastIndexOf(':');
-            int port = colon <= 0 ? -1 : port(seed.substring(colon + 1));
+            int port = colon <= 0 || seed.contains("/") ? -1 : port(seed.substring(colon + 1));
             if (port < 0) {
                 if (given.keySet().stream().anyMatch(name -> name.startsWith("seeds"))) {
                     client.refuse(

@@ -184,7 +184,10 @@ final class FailoverCall<Q, A> {
                     : ErrorMapper.outcome(failure) == Outcome.UNKNOWN;
             isRefused |= failure != null && isFinal(failure.getKind());
             answers.add(answer(attempt.node, thrown));
-            lastFailure = failure == null ? null : ErrorMapper.exception(failure, thrown, operation.id());
+            // What a node has said stands, even if the next one is dead.
+            if (failure != null) {
+                lastFailure = ErrorMapper.exception(failure, thrown, operation.id());
+            }
             hasEnded = open.isEmpty() && (isRefused || next == nodes.size() || leftNanos() <= 0);
         }
         if (hasEnded) {

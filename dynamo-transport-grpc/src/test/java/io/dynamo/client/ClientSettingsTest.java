@@ -64,4 +64,11 @@ class ClientSettingsTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("client.seeds is required");
     }
+
+    @Test
+    void seed_thatIsAUrl_isRefused() {
+        assertThatThrownBy(() -> ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "http://one:1"))))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("allowed: host:port");
+    }
 }

@@ -176,6 +176,7 @@ final class DynamoCommand extends ChangeCommands {
         out().println("  dynamo.node.weight = " + join.weight());
         out().println("  dynamo.node.zone = \"" + join.zone() + "\"");
         out().println("  dynamo.cluster.seeds = [\"" + seeds().replace(",", "\", \"") + "\"]");
+        err().println("waiting until " + join.node() + " has started and joined");
     }
 
     private void printStores(DynamoClient client, Membership membership) {

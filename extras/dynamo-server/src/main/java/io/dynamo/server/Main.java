@@ -96,8 +96,8 @@ public final class Main {
         }
         // The reader of a pipe, such as head, has all it wants.
         if (!"Broken pipe".equals(failure.getMessage())) {
-            // The message of a missing or forbidden file is only its name.
-            command.getErr().println(failure instanceof FileSystemException ? failure : failure.getMessage());
+            boolean isOnlyAName = failure instanceof FileSystemException file && file.getReason() == null;
+            command.getErr().println(isOnlyAName ? failure : failure.getMessage());
         }
         return exitCode;
     }

@@ -42,6 +42,17 @@ class BackupCommandsIT {
                     "restore - --connect " + cluster.seed(), cut, new ByteArrayOutputStream());
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.err()).contains("the file is cut short");
+            assertThat(cluster.run("restore missing.gz").err()).startsWith("missing.gz: no such regular file");
+        }
+    }
+
+    @Test
+    void degradedBackup_whileAMemberIsDead_savesEveryStore() {
+        try (CommandLineCluster cluster = CommandLineCluster.open(3, DynamoConfig.empty())) {
+            List.of("put notes a 1", "put other a 1").forEach(cluster::run);
+            cluster.nodes().kill("c");
+
+            assertThat(cluster.run("backup --degraded").err()).contains("Saved 2 keys of [notes, other]", "degraded");
         }
     }
 

@@ -1,0 +1,221 @@
+package io.dynamo.client;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.Failure;
+import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.Member;
+import io.dynamo.client.proto.PreferenceList;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.RingRequest;
+import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.proto.Value;
+import io.dynamo.client.proto.WriteId;
+import io.dynamo.client.proto.WriteResponse;
+import io.grpc.Grpc;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** A server that answers puts, and by default gets, as scripted. */
+final class ScriptedNode {
+
+    enum Answer {
+        WELL,
+        SILENCE,
+        BREAK,
+        NOT_APPLIED,
+        UNKNOWN,
+        LIMIT,
+        OVERLOADED,
+        /** Answers normally, but only after it is released. */
+        AFTER_THE_OTHERS
+    }
+
+    private final Server server;
+    private final List<PutRequest> puts = new CopyOnWriteArrayList<>();
+    private final AtomicInteger asked = new AtomicInteger();
+    private volatile Answer answer = Answer.WELL;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private volatile @Nullable ScriptedNode releases;
+    private volatile Answer once = Answer.WELL;
+    private volatile long clockAheadMillis;
+    private volatile RingResponse ring = RingResponse.getDefaultInstance();
+
+    ScriptedNode() throws IOException {
+        server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                .addService(new KeyValue())
+                .addService(new Admin())
+                .build()
+                .start();
+    }
+
+    int port() {
+        return server.getPort();
+    }
+
+    /** Sends the held answers, and stops holding. */
+    void release() {
+        answer = Answer.WELL;
+        released.complete(null);
+    }
+
+    void thenRelease(ScriptedNode other) {
+        releases = other;
+    }
+
+    int asked() {
+        return asked.get();
+    }
+
+    List<PutRequest> puts() {
+        return puts;
+    }
+
+    void answer(Answer given) {
+        answer = given;
+    }
+
+    void answerOnce(Answer given) {
+        once = given;
+    }
+
+    void ring(List<ScriptedNode> members) {
+        RingResponse.Builder response = RingResponse.newBuilder()
+                .setWriteIdRetentionMillis(60_000)
+                .setDigest(members.size())
+                .setNowMillis(System.currentTimeMillis());
+        PreferenceList.Builder list = PreferenceList.newBuilder();
+        for (ScriptedNode node : members) {
+            list.addMember(response.getMembersCount());
+            response.addMembers(Member.newBuilder().setHost("127.0.0.1").setPort(node.port()));
+        }
+        ring = response.addPartitions(list).build();
+    }
+
+    /** Gives the node a wrong clock: it reports that time to clients, and refuses write ids with the right time. */
+    void setClock(Duration ahead) {
+        clockAheadMillis = ahead.toMillis();
+        ring = ring.toBuilder()
+                .setNowMillis(System.currentTimeMillis() + clockAheadMillis)
+                .build();
+    }
+
+    private boolean refuses(WriteId id) {
+        return Math.abs(id.getEpochMillis() - System.currentTimeMillis() - clockAheadMillis) > 60_000;
+    }
+
+    void close() {
+        server.shutdownNow();
+    }
+
+    /** Sends the scripted failure; returns false if the node should answer normally. */
+    private boolean fails(Answer told, StreamObserver<?> observer) {
+        asked.incrementAndGet();
+        if (told == Answer.OVERLOADED && releases != null) {
+            releases.release();
+        }
+        switch (told) {
+            case WELL -> {
+                return false;
+            }
+            case SILENCE -> {}
+            case AFTER_THE_OTHERS -> throw new AssertionError("answered by the caller");
+            case BREAK -> server.shutdownNow();
+            case NOT_APPLIED ->
+                observer.onError(failure(
+                        Kind.KIND_QUORUM, Status.Code.UNAVAILABLE, io.dynamo.client.proto.Outcome.OUTCOME_NOT_APPLIED));
+            case UNKNOWN ->
+                observer.onError(failure(
+                        Kind.KIND_QUORUM,
+                        Status.Code.DEADLINE_EXCEEDED,
+                        io.dynamo.client.proto.Outcome.OUTCOME_UNKNOWN));
+            case LIMIT ->
+                observer.onError(failure(
+                        Kind.KIND_LIMIT,
+                        Status.Code.FAILED_PRECONDITION,
+                        io.dynamo.client.proto.Outcome.OUTCOME_NOT_APPLIED));
+            case OVERLOADED ->
+                observer.onError(failure(
+                        Kind.KIND_OVERLOADED,
+                        Status.Code.RESOURCE_EXHAUSTED,
+                        io.dynamo.client.proto.Outcome.OUTCOME_NOT_APPLIED));
+        }
+        return true;
+    }
+
+    private static Throwable failure(Kind kind, Status.Code code, io.dynamo.client.proto.Outcome outcome) {
+        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(code.value())
+                .setMessage("as told")
+                .addDetails(Any.pack(Failure.newBuilder()
+                        .setKind(kind)
+                        .setOutcome(outcome)
+                        .setRetryAfterMillis(70)
+                        .build()))
+                .build());
+    }
+
+    private final class KeyValue extends KeyValueGrpc.KeyValueImplBase {
+        @Override
+        public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+            Answer told = answer == Answer.NOT_APPLIED || answer == Answer.UNKNOWN ? Answer.WELL : answer;
+            if (told == Answer.AFTER_THE_OTHERS) {
+                asked.incrementAndGet();
+                var unused = released.thenRun(() -> answer(observer));
+            } else if (!fails(told, observer)) {
+                answer(observer);
+            }
+        }
+
+        private void answer(StreamObserver<GetResponse> observer) {
+            observer.onNext(GetResponse.newBuilder()
+                    .addValues(Value.newBuilder().setData(ByteString.copyFromUtf8("v")))
+                    .setContext(ByteString.copyFromUtf8("seen"))
+                    .setRing(ring.getDigest())
+                    .build());
+            observer.onCompleted();
+        }
+
+        @Override
+        public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
+            puts.add(request);
+            Answer told = once == Answer.WELL ? answer : once;
+            once = Answer.WELL;
+            if (refuses(request.getName().getId())) {
+                observer.onError(failure(
+                        Kind.KIND_WRITE_ID,
+                        Status.Code.INVALID_ARGUMENT,
+                        io.dynamo.client.proto.Outcome.OUTCOME_NOT_APPLIED));
+            } else if (!fails(told, observer)) {
+                observer.onNext(WriteResponse.newBuilder()
+                        .setContext(ByteString.copyFromUtf8("seen"))
+                        .setId(request.getName().getId())
+                        .setRing(ring.getDigest())
+                        .build());
+                observer.onCompleted();
+            }
+        }
+    }
+
+    private final class Admin extends AdminGrpc.AdminImplBase {
+        @Override
+        public void ring(RingRequest request, StreamObserver<RingResponse> observer) {
+            observer.onNext(ring);
+            observer.onCompleted();
+        }
+    }
+}
