@@ -188,11 +188,11 @@ final class Schema {
             "Maximum number of queued tasks of a lane before it refuses requests of other nodes. Refused "
                     + "reads go to another replica; refused writes are repeated later. Responses are dropped only "
                     + "above this number plus limits.in-flight.");
-    static final SettingDefinition<Long> CACHE_BYTES = SettingDefinition.of(
+    static final SettingDefinition<Long> CACHE_BYTES = SettingDefinition.computed(
             "cache.bytes",
             SettingType.bytes("0B", "1024GiB"),
-            "64MiB",
-            "Memory for the cache of records; 0 disables it.");
+            "a quarter of the heap, shared by the nodes of a LocalCluster",
+            "Memory for the cache of records; 0 disables it. The memory engine needs none.");
 
     static final SettingDefinition<Long> HINTS_BYTES = SettingDefinition.computed(
             "hints.bytes",

@@ -20,16 +20,28 @@ public final class SettingsReader {
 
     private static final long HINTS_IN_MEMORY = 64 << 20;
     private static final long HINTS_ON_DISK = 1 << 30;
+    private static final long FIXED_HEAP_BYTES = 256L << 20;
 
     private final RawSettings raw;
     private final Map<String, Setting> settings;
+    private final long heapBytes;
 
-    private SettingsReader(Map<String, Setting> settings) {
+    private SettingsReader(Map<String, Setting> settings, long heapBytes) {
         this.settings = settings;
+        this.heapBytes = heapBytes;
         this.raw = new RawSettings(settings);
     }
 
-    /** Reads a configuration. */
+    /**
+     * Reads a configuration.
+     *
+     * @param heapBytes the node's share of the heap, which the default of {@code cache.bytes} follows
+     */
+    public static LoadedConfig read(DynamoConfig config, long heapBytes) {
+        return new SettingsReader(config.settings(), heapBytes).read();
+    }
+
+    /** Reads a configuration for a heap of a fixed size, so that a simulation runs alike in every JVM. */
     public static LoadedConfig read(DynamoConfig config) {
         return read(config.settings());
     }
@@ -40,7 +52,7 @@ public final class SettingsReader {
      * @param settings the settings by dotted name without the leading {@code dynamo.}
      */
     public static LoadedConfig read(Map<String, Setting> settings) {
-        return new SettingsReader(settings).read();
+        return new SettingsReader(settings, FIXED_HEAP_BYTES).read();
     }
 
     private LoadedConfig read() {
@@ -142,7 +154,7 @@ public final class SettingsReader {
                 Math.toIntExact(raw.read(Schema.LIMIT_CONTEXT)),
                 raw.read(Schema.IN_FLIGHT),
                 raw.read(Schema.LANE_QUEUE),
-                raw.read(Schema.CACHE_BYTES),
+                raw.find(Schema.CACHE_BYTES).orElse(heapBytes / 4),
                 hints(),
                 raw.read(Schema.BACKGROUND_P99_MAX),
                 raw.read(Schema.BACKGROUND_BYTES));

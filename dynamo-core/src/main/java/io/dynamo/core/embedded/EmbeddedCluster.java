@@ -72,7 +72,7 @@ final class EmbeddedCluster implements LocalCluster {
             ids.add(String.valueOf((char) ('a' + i)));
         }
         for (int i = 0; i < nodes; i++) {
-            openers.add(NodeOpener.prepare(configOf(ids.get(i), nodes, i), network));
+            openers.add(NodeOpener.prepare(configOf(ids.get(i), nodes, i), network, nodes));
         }
         List<BoundTransport> endpoints = new ArrayList<>();
         try {
@@ -231,7 +231,7 @@ final class EmbeddedCluster implements LocalCluster {
             throw new IllegalStateException("node " + name + " is running; kill it first");
         }
 
-        NodeOpener opener = NodeOpener.prepare(configOf(name, members.size(), numberOf(name)), network);
+        NodeOpener opener = NodeOpener.prepare(configOf(name, members.size(), numberOf(name)), network, members.size());
         EmbeddedNode node = start(opener, opener.bind());
         awaitReady(node);
         return node;
@@ -284,7 +284,7 @@ final class EmbeddedCluster implements LocalCluster {
             Member seed = members.get(numberOf(node.id()));
             own = own.with("cluster.seeds." + seeds++, seed.address());
         }
-        NodeOpener opener = NodeOpener.prepare(own, network);
+        NodeOpener opener = NodeOpener.prepare(own, network, number + 1);
         BoundTransport endpoint = opener.bind();
         members.add(new Member(id, endpoint.address(), 1, ""));
         EmbeddedNode node = start(opener, endpoint, opener.settings());

@@ -81,19 +81,20 @@ final class NodeOpener {
     /**
      * Checks a configuration, and creates the plug-ins that it names. Opens nothing yet.
      *
+     * @param nodes the number of nodes that share the heap
      * @throws ConfigException with a list of all problems
      */
-    static NodeOpener prepare(DynamoConfig config, InProcessNetwork network) {
-        return prepare(config, network, true);
+    static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, int nodes) {
+        return prepare(config, network, nodes, true);
     }
 
     /** Prepares a node that is the only one of its cluster in this process. */
     static NodeOpener prepareAlone(DynamoConfig config) {
-        return prepare(config, new InProcessNetwork(), false);
+        return prepare(config, new InProcessNetwork(), 1, false);
     }
 
-    private static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, boolean sharesProcess) {
-        LoadedConfig read = SettingsReader.read(config);
+    private static NodeOpener prepare(DynamoConfig config, InProcessNetwork network, int nodes, boolean sharesProcess) {
+        LoadedConfig read = SettingsReader.read(config, Runtime.getRuntime().maxMemory() / nodes);
         List<String> problems = new ArrayList<>();
         SystemRuntime runtime = new SystemRuntime(read.node().nodeId());
         Optional<StorageProvider> engine = storageProvider(read.storage(), problems);

@@ -45,7 +45,7 @@ final class ReferenceText {
             List.of("storage.rocksdb.path", "required", "Directory of the engine; created if missing."),
             List.of("storage.rocksdb.block-cache", "64MiB", "Cache for blocks, indexes and filters."),
             List.of("storage.rocksdb.write-buffer", "32MiB", "Size of the memory table that is flushed to a file."),
-            List.of("storage.rocksdb.max-open-files", "512", "Maximum number of table files kept open."),
+            List.of("storage.rocksdb.max-open-files", "512", "Maximum number of table and blob files kept open."),
             List.of("storage.rocksdb.max-queued-batches", "10000", "Maximum number of batches waiting to be written."),
             List.of("storage.rocksdb.max-queued-bytes", "64MiB", "Maximum number of bytes waiting to be written."),
             List.of("storage.rocksdb.native-directory", "", "Directory to which the native library is unpacked."),

@@ -34,6 +34,19 @@ final class SettingsReaderTest {
     Path directory;
 
     @Test
+    void cacheBytes_unlessSet_isAQuarterOfTheHeap() {
+        DynamoConfig set = DynamoConfig.empty().with("cache.bytes", "1MiB");
+
+        assertThat(SettingsReader.read(DynamoConfig.empty(), 8L << 30)
+                        .node()
+                        .limits()
+                        .cacheBytesMax())
+                .isEqualTo(2L << 30);
+        assertThat(SettingsReader.read(set, 8L << 30).node().limits().cacheBytesMax())
+                .isEqualTo(1 << 20);
+    }
+
+    @Test
     void read_nothing_isASingleNodeWithEveryDefault() {
         LoadedConfig read = SettingsReader.read(DynamoConfig.empty());
 

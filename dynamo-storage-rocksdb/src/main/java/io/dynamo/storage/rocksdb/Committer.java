@@ -67,6 +67,9 @@ final class Committer implements Runnable {
     // Used only by the committer's thread, or by the closing thread after that has ended.
     private final List<Pending> group = new ArrayList<>(GROUP_BATCHES_MAX);
     private long last;
+    // What this committer has written to the sequence file.
+    private long recordedSynced;
+    private long recordedLast;
     private long lastSyncNanos = System.nanoTime();
 
     /**
@@ -203,6 +206,8 @@ final class Committer implements Runnable {
     private void writeSequences() throws IOException {
         if (!unacknowledgedRollback) {
             sequences.write(synced, last);
+            recordedSynced = synced;
+            recordedLast = last;
         }
     }
 
@@ -287,8 +292,10 @@ final class Committer implements Runnable {
         last = database.db().getLatestSequenceNumber();
         // A synced write also syncs everything before it.
         synced = sync ? last : synced;
-        // Before the completions, so that the sequence file covers every acknowledged write.
-        writeSequences();
+        // Before the completions, so that the next open knows of every synced write, and that the database was in use.
+        if (synced != recordedSynced || recordedLast == 0) {
+            writeSequences();
+        }
     }
 
     private void add(org.rocksdb.WriteBatch merged, WriteBatch.Change change) throws RocksDBException {
@@ -326,6 +333,10 @@ final class Committer implements Runnable {
         }
         lastSyncNanos = now;
         try {
+            // Brings the older slot up to date too, which counts if the newer one is damaged.
+            if (last != recordedLast) {
+                writeSequences();
+            }
             sequences.sync();
         } catch (IOException e) {
             failure = RocksDbErrors.failed("sync of the sequence file", path, e);

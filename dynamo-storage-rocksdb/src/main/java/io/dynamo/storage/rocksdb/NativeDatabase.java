@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.HistogramType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -33,7 +35,6 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
-import org.rocksdb.StatsLevel;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
 
@@ -45,8 +46,14 @@ final class NativeDatabase {
     private static final byte[] SEQUENCE_BASE = "sequence-base".getBytes(StandardCharsets.UTF_8);
     /** The share of the block cache in which indexes and filters are safe from data blocks. */
     private static final double INDEX_SHARE = 0.75;
+    /** The share of a write buffer for its Bloom filter, which saves most reads a search of the buffer. */
+    private static final double WRITE_BUFFER_FILTER_SHARE = 0.02;
     /** After each range deletion, the next read sorts all those in the write buffer. This many cause a flush. */
     private static final int RANGE_DELETIONS_MAX = 1_000;
+    /** Records of this size are kept in blob files, which a compaction of their keys does not copy (ADR 0056). */
+    private static final int BLOB_BYTES_MIN = 8 << 10;
+    /** As large as the files that a flush writes by default, because garbage is collected by numbers of files. */
+    private static final int BLOB_FILE_BYTES = 16 << 20;
 
     private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
     private final Map<KeySpace, ColumnFamilyHandle> handles = new EnumMap<>(KeySpace.class);
@@ -67,8 +74,8 @@ final class NativeDatabase {
         path = settings.path();
         try {
             cache = own(new LRUCache(settings.blockCacheBytes(), /* numShardBits= */ -1, false, INDEX_SHARE));
-            statistics = own(new Statistics());
-            statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
+            // Only the counters are used. Each histogram would read the clock twice for every call.
+            statistics = own(new Statistics(EnumSet.allOf(HistogramType.class)));
             readOptions = own(new ReadOptions().setVerifyChecksums(true));
             synced = own(new WriteOptions().setSync(true));
             buffered = own(new WriteOptions().setSync(false));
@@ -133,6 +140,11 @@ final class NativeDatabase {
         return Objects.requireNonNull(handles.get(space));
     }
 
+    /** Returns the size of the blob files, their garbage included. Only {@link KeySpace#RECORDS} has any. */
+    long blobBytes() throws RocksDBException {
+        return db.getLongProperty(handle(KeySpace.RECORDS), "rocksdb.live-blob-file-size");
+    }
+
     /** Closes the database, then releases its native objects, even if closing fails. */
     void close() throws RocksDBException {
         db.cancelAllBackgroundWork(true);
@@ -159,6 +171,8 @@ final class NativeDatabase {
                 // Refuses a damaged log, but accepts an incomplete last record. The sequence file detects a truncated
                 // log.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                // Only the committer writes.
+                .setAllowConcurrentMemtableWrite(false)
                 .setDbWriteBufferSize(settings.writeBufferBytes())
                 .setMaxTotalWalSize(4 * settings.writeBufferBytes())
                 .setMaxOpenFiles(settings.openFilesMax())
@@ -183,11 +197,19 @@ final class NativeDatabase {
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
+        ColumnFamilyOptions options = new ColumnFamilyOptions();
         if (space == KeySpace.RECORDS || space == KeySpace.WRITE_IDS) {
             table.setFilterPolicy(bloom);
+            options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_SHARE);
         }
-        return new ColumnFamilyOptions()
-                .setTableFormatConfig(table)
+        if (space == KeySpace.RECORDS) {
+            // The Reclaimer collects their garbage. RocksDB would copy the oldest of them in every compaction.
+            options.setEnableBlobFiles(true)
+                    .setMinBlobSize(BLOB_BYTES_MIN)
+                    .setBlobFileSize(BLOB_FILE_BYTES)
+                    .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
+        }
+        return options.setTableFormatConfig(table)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMemtableMaxRangeDeletions(RANGE_DELETIONS_MAX)
                 .setWriteBufferSize(settings.writeBufferBytes() / (space == KeySpace.RECORDS ? 2 : 4));

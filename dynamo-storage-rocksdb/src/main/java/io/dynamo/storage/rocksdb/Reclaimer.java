@@ -16,6 +16,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -28,7 +29,7 @@ import org.rocksdb.Slice;
  *
  * <p>A round compacts the database if a quarter of it is estimated to be deleted. The estimate misses a few large
  * values among many small ones, and ranges that were deleted before a restart. So it rises with each round in which any
- * deletion waits.
+ * deletion waits. Overwritten records in blob files count as deleted, and nothing else removes them.
  */
 final class Reclaimer {
 
@@ -38,6 +39,9 @@ final class Reclaimer {
     private static final long RISE_BYTES = ROUND_SECONDS * 100_000 / GARBAGE_SHARE;
     /** The other key spaces are small, or shrink with these. */
     private static final Set<KeySpace> WATCHED = EnumSet.of(KeySpace.RECORDS, KeySpace.HINTS);
+
+    /** One compaction copies about this much of the blob files, as no other compaction can run meanwhile. */
+    private static final long BLOB_STEP_BYTES = 256L << 20;
 
     private final NativeDatabase database;
     private final RocksDB db;
@@ -74,7 +78,7 @@ final class Reclaimer {
     }
 
     /** Counts a range that is about to be deleted. RocksDB counts the deletions of single keys itself. */
-    void deleting(KeySpace space, byte[] from, byte[] to) {
+    void deleting(KeySpace space, byte[] from, byte[] to) throws RocksDBException {
         if (WATCHED.contains(space)) {
             try (Slice start = new Slice(from);
                     Slice limit = new Slice(to)) {
@@ -83,7 +87,9 @@ final class Reclaimer {
                         List.of(new Range(start, limit)),
                         SizeApproximationFlag.INCLUDE_FILES,
                         SizeApproximationFlag.INCLUDE_MEMTABLES);
-                garbage.addAndGet(Math.max(1, sizes[0]));
+                // RocksDB leaves the blobs out. They are taken to be spread like their keys.
+                double share = Math.min(1, (double) sizes[0] / Math.max(1, tableBytes(space)));
+                garbage.addAndGet(Math.max(1, sizes[0] + (long) (share * blobBytes(space))));
             }
         }
     }
@@ -114,14 +120,23 @@ final class Reclaimer {
         long bytes = 0;
         double deleted = 0;
         for (KeySpace space : WATCHED) {
-            ColumnFamilyHandle family = database.handle(space);
-            long size = db.getLongProperty(family, "rocksdb.live-sst-files-size")
-                    + db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+            long size = tableBytes(space) + blobBytes(space);
             bytes += size;
             deleted += size * deletedShare(space);
         }
         boolean isWaiting = deleted > 0 || garbage.get() > 0;
-        return isWaiting && (deleted + garbage.addAndGet(RISE_BYTES)) * GARBAGE_SHARE >= bytes;
+        double estimate = blobGarbageBytes() + (isWaiting ? deleted + garbage.addAndGet(RISE_BYTES) : 0);
+        return estimate > 0 && estimate * GARBAGE_SHARE >= bytes;
+    }
+
+    private long tableBytes(KeySpace space) throws RocksDBException {
+        ColumnFamilyHandle family = database.handle(space);
+        return db.getLongProperty(family, "rocksdb.live-sst-files-size")
+                + db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+    }
+
+    private long blobBytes(KeySpace space) throws RocksDBException {
+        return space == KeySpace.RECORDS ? database.blobBytes() : 0;
     }
 
     /** Returns the share of the entries that are deletions, or are hidden by one. */
@@ -148,5 +163,37 @@ final class Reclaimer {
         for (ColumnFamilyHandle family : families) {
             db.compactRange(family, null, null, options);
         }
+        collectBlobs();
+    }
+
+    /** Copies the live blobs to new files, the oldest first, if the compaction has left garbage among them. */
+    private void collectBlobs() throws RocksDBException {
+        if (blobGarbageBytes() == 0) {
+            return;
+        }
+        ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
+        // Each step also rewrites all table files, which must not become most of the work.
+        long steps = 1 + database.blobBytes() / Math.max(BLOB_STEP_BYTES, tableBytes(KeySpace.RECORDS));
+        try {
+            db.setOptions(
+                    records,
+                    MutableColumnFamilyOptions.builder()
+                            .setEnableBlobGarbageCollection(true)
+                            .setBlobGarbageCollectionAgeCutoff(1.0 / steps)
+                            .build());
+            for (long step = 0; step < steps; step++) {
+                db.compactRange(records, null, null, options);
+            }
+        } finally {
+            db.setOptions(
+                    records,
+                    MutableColumnFamilyOptions.builder()
+                            .setEnableBlobGarbageCollection(false)
+                            .build());
+        }
+    }
+
+    private long blobGarbageBytes() throws RocksDBException {
+        return db.getLongProperty(database.handle(KeySpace.RECORDS), "rocksdb.live-blob-file-garbage-size");
     }
 }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * @param path the engine's directory; created if it is missing
  * @param blockCacheBytes the size of the cache for blocks, indexes and filters, shared by all key spaces
  * @param writeBufferBytes the memory for writes of all key spaces that are not yet in a table file
- * @param openFilesMax the number of table files that are kept open
+ * @param openFilesMax the number of table and blob files that are kept open
  * @param queuedBatchesMax the number of batches that may wait for the committer
  * @param queuedBytesMax the number of bytes that may wait for the committer
  * @param nativeDirectory the directory for the unpacked native library; empty for the system's temporary directory

@@ -4,6 +4,7 @@ import io.dynamo.spi.KeySpace;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TickerType;
 
@@ -29,7 +30,9 @@ final class RocksDbStatistics {
             "cur-size-all-mem-tables",
             "estimate-table-readers-mem",
             "estimate-pending-compaction-bytes",
-            "live-sst-files-size");
+            "live-sst-files-size",
+            "live-blob-file-size",
+            "live-blob-file-garbage-size");
 
     private RocksDbStatistics() {}
 
@@ -49,7 +52,9 @@ final class RocksDbStatistics {
         figures.put("records.estimated", property(database, KeySpace.RECORDS, "estimate-num-keys"));
         figures.put(
                 "bytes",
-                figures.getOrDefault("live.sst.files.size", 0L) + figures.getOrDefault("cur.size.all.mem.tables", 0L));
+                Stream.of("live.sst.files.size", "live.blob.file.size", "cur.size.all.mem.tables")
+                        .mapToLong(name -> figures.getOrDefault(name, 0L))
+                        .sum());
         figures.put("background.errors", property(database, KeySpace.META, "background-errors"));
         figures.put("block.cache.bytes", database.cache.getUsage());
         figures.put("sequence", database.db().getLatestSequenceNumber());

@@ -1,22 +1,27 @@
 package io.dynamo.storage.rocksdb;
 
+import io.dynamo.spi.KeySpace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
 
 /**
- * Verifies the checksums of all table files, at the start and then once a day. Otherwise damage to data that nobody
- * reads would stay hidden until the other copies are damaged too. Has its own thread, which works a tenth of the time.
+ * Verifies the checksums of all table files and blobs, at the start and then once a day. Otherwise damage to data that
+ * nobody reads would stay hidden until the other copies are damaged too. Has its own thread, which works a tenth of the time.
  */
 final class Scrubber {
 
     private static final long PASS_EVERY_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final int REST_PER_WORK = 9;
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Path directory;
     private final NativeDatabase database;
@@ -43,20 +48,63 @@ final class Scrubber {
     private void run() {
         try {
             while (!database.damage.isDone()) {
-                for (String table : tables()) {
-                    long startNanos = System.nanoTime();
-                    verify(table);
-                    if (stopped.await(REST_PER_WORK * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS)) {
-                        return;
-                    }
-                }
-                if (stopped.await(PASS_EVERY_NANOS, TimeUnit.NANOSECONDS)) {
+                if (!verifyTables() || !verifyBlobs() || stopped.await(PASS_EVERY_NANOS, TimeUnit.NANOSECONDS)) {
                     return;
                 }
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns false if the scrubber was stopped meanwhile. */
+    private boolean verifyTables() throws InterruptedException {
+        for (String table : tables()) {
+            long startNanos = System.nanoTime();
+            verify(table);
+            if (!rest(startNanos)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reads all records, as RocksDB cannot verify a blob file by itself. Returns false if the scrubber was stopped. */
+    private boolean verifyBlobs() throws InterruptedException {
+        try {
+            byte[] next = database.blobBytes() == 0 ? null : new byte[0];
+            while (next != null) {
+                long startNanos = System.nanoTime();
+                next = readRecords(next, startNanos);
+                if (!rest(startNanos)) {
+                    return false;
+                }
+            }
+        } catch (RocksDBException e) {
+            var unused = database.failed("check of the blob files", e);
+        }
+        return true;
+    }
+
+    /** Reads for a moment only, as an iterator keeps obsolete files. Returns the key to continue at; null at the end. */
+    private byte @Nullable [] readRecords(byte[] from, long startNanos) throws RocksDBException {
+        try (ReadOptions options = new ReadOptions().setVerifyChecksums(true).setFillCache(false);
+                RocksIterator records = database.db().newIterator(database.handle(KeySpace.RECORDS), options)) {
+            records.seek(from);
+            while (records.isValid()) {
+                records.next();
+                if (records.isValid() && System.nanoTime() - startNanos > SLICE_NANOS) {
+                    return records.key();
+                }
+            }
+            records.status();
+            return null;
+        }
+    }
+
+    /** Rests after work that began at the given time. Returns false if the scrubber was stopped. */
+    private boolean rest(long startNanos) throws InterruptedException {
+        return !stopped.await(REST_PER_WORK * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
     }
 
     private List<String> tables() {

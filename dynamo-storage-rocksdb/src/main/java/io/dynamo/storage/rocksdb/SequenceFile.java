@@ -54,7 +54,7 @@ final class SequenceFile implements AutoCloseable {
      * @param state the condition of the file; the other values are valid only if it is {@code GOOD}
      * @param generation the number of writes to the file
      * @param synced the last sequence number that was synced to disk. If the log ends before it, writes are missing
-     * @param last the last sequence number that was written, synced or not
+     * @param last a sequence number that was written, synced or not, about a second before the last; 0 if there is none
      */
     record Reading(State state, long generation, long synced, long last) {
         static Reading without(State state) {

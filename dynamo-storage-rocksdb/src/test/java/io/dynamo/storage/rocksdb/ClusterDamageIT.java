@@ -68,6 +68,23 @@ class ClusterDamageIT {
     }
 
     @Test
+    @Tag("deep")
+    void flippedBit_inABlobFile_isRepaired() throws IOException {
+        try (NotesCluster cluster = new NotesCluster(directory, 3)) {
+            for (int i = 0; i < 10; i++) {
+                cluster.write("a", "k" + i, 20_000, 3);
+            }
+            moveLogToTables(cluster, "c");
+            Path blobs = Engines.files(directory.resolve("c"), ".blob").get(0);
+            Engines.flipBit(blobs, Files.size(blobs) / 2);
+
+            cluster.nodes.restart("c");
+
+            cluster.awaitWhole();
+        }
+    }
+
+    @Test
     @Tag("nightly")
     void everyNodeDamagedElsewhere_nothingIsLost() throws IOException {
         try (NotesCluster cluster = new NotesCluster(directory, 3)) {

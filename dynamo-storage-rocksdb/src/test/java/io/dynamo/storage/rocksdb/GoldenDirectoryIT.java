@@ -35,6 +35,7 @@ import org.rocksdb.RocksDBException;
 /** Opens a data directory that an earlier build has written. {@code -Dgolden.write=true} replaces it only if that fails. */
 class GoldenDirectoryIT {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/data-directory.zip");
+    private static final String LARGE = "blob".repeat(4_000);
 
     @TempDir
     Path temporary;
@@ -76,11 +77,16 @@ class GoldenDirectoryIT {
             notes(node).delete("deleted");
             notes(node).put("{alice}1", "lasting", Option.expiresAt(Instant.parse("9000-01-01T00:00:00Z")));
             flags(node).put("mode", "on");
+            flags(node).put("large", LARGE);
             players(node)
                     .update(
                             "alice",
                             none -> Optional.of(
                                     Document.EMPTY.set("/name", "Alice").add("/coins", 5)));
+        }
+        // Turns the log into table and blob files.
+        try (DynamoNode node = open(directory)) {
+            flags(node).put("logged", "yes");
         }
         return directory;
     }
@@ -91,6 +97,8 @@ class GoldenDirectoryIT {
             assertThat(notes(node).get("siblings").siblings()).containsExactlyInAnyOrder("one", "two");
             assertThat(notes(node).get("{alice}1").value()).contains("lasting");
             assertThat(flags(node).get("mode").value()).contains("on");
+            assertThat(flags(node).get("large").value()).contains(LARGE);
+            assertThat(flags(node).get("logged").value()).contains("yes");
 
             notes(node).put("siblings", "three", notes(node).get("siblings").context());
             players(node).update("alice", old -> Optional.of(old.orElseThrow().add("/coins", 2)));

@@ -1,6 +1,7 @@
 package io.dynamo.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -15,26 +16,35 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that deleted data gives its disk space back without further writes. */
+/** Tests that deleted data gives its disk space back without further writes, from table files and from blob files. */
+@ParameterizedClass
+@ValueSource(ints = {8_000, 10_000})
 class ReclaimerIT {
+    private static final long ALL_BYTES = 16_000_000;
 
-    private static final int KEYS = 1_600;
-    private static final int VALUE_BYTES = 10_000;
-    private static final long ALL_BYTES = (long) KEYS * VALUE_BYTES;
+    private final int valueBytes;
+    private final int keys;
 
     @TempDir
     private Path directory;
 
     private RocksDbStorageEngine engine;
 
+    ReclaimerIT(int valueBytes) {
+        this.valueBytes = valueBytes;
+        this.keys = (int) (ALL_BYTES / valueBytes);
+    }
+
     @BeforeEach
     void fill() {
         open();
         WriteBatch batch = new WriteBatch().put(KeySpace.META, key(0), key(0));
         SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < KEYS; i++) {
-            byte[] value = new byte[VALUE_BYTES];
+        for (int i = 0; i < keys; i++) {
+            byte[] value = new byte[valueBytes];
             random.nextBytes(value);
             batch.put(KeySpace.RECORDS, key(i), value);
         }
@@ -49,7 +59,7 @@ class ReclaimerIT {
     @Test
     void range_ofHalfTheData_isReclaimedInOneRound() throws IOException {
         restart();
-        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(KEYS / 2)));
+        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(keys / 2)));
 
         assertThat(compactionsAfter(1)).isOne();
         assertThat(diskBytes()).isBetween(ALL_BYTES / 2, ALL_BYTES * 6 / 10);
@@ -59,7 +69,7 @@ class ReclaimerIT {
     @Test
     void singleKeys_thatAreStillInTheLog_areReclaimedInOneRound() throws IOException {
         WriteBatch batch = new WriteBatch();
-        IntStream.range(0, KEYS / 2).forEach(i -> batch.delete(KeySpace.RECORDS, key(2 * i)));
+        IntStream.range(0, keys / 2).forEach(i -> batch.delete(KeySpace.RECORDS, key(2 * i)));
         write(batch);
 
         assertThat(compactionsAfter(1)).isOne();
@@ -70,7 +80,7 @@ class ReclaimerIT {
     @Tag("deep")
     void range_deletedBeforeARestart_isReclaimedLater() throws IOException {
         restart();
-        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(KEYS / 2)));
+        write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(keys / 2)));
         restart();
 
         compactionsAfter(6);
@@ -86,6 +96,29 @@ class ReclaimerIT {
 
         assertThat(compactionsAfter(4)).isZero();
         assertThat(compactionsAfter(100)).isOne();
+    }
+
+    /** RocksDB compacts when it has four new files. Each of them keeps one value that is not overwritten. */
+    @Test
+    @Tag("deep")
+    void overwrittenValues_areReclaimed() {
+        SplittableRandom random = new SplittableRandom(2);
+        for (int first = 1; first <= 3; first++) {
+            restart();
+            WriteBatch batch = new WriteBatch();
+            for (int i = first; i < keys / 2; i++) {
+                byte[] value = new byte[valueBytes];
+                random.nextBytes(value);
+                batch.put(KeySpace.RECORDS, key(i), value);
+            }
+            write(batch);
+        }
+        restart();
+
+        await().untilAsserted(() -> {
+            compactionsAfter(1);
+            assertThat(diskBytes()).isBetween(ALL_BYTES, ALL_BYTES * 11 / 10);
+        });
     }
 
     private void open() {
