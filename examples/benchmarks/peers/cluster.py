@@ -1,0 +1,181 @@
+"""Starts the processes of a peer, sends them load, and reads their CPU time from /proc."""
+import contextlib
+import functools
+import itertools
+import json
+import os
+import select
+import shlex
+import shutil
+import signal
+import subprocess
+import threading
+import time
+from dataclasses import replace
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+TARGET = HERE / "target"
+TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
+ANSWER_SECONDS_MAX = 180
+FIRST_PORTS = itertools.count(20_000 + os.getpid() % 40 * 300, 20)  # Two runs on one machine rarely meet.
+
+
+class Failure(Exception):
+    """A process has ended, or does not answer."""
+
+
+def library_of(checkout):
+    """Returns the class path of Dynamo as that checkout has packaged it."""
+    jars = checkout / "examples/benchmarks/target/lib"
+    if not jars.is_dir():
+        raise SystemExit(f"{jars} is missing: run `mvn -DskipTests -DskipITs -pl examples/benchmarks -am package` in {checkout}")
+    return f"{jars}/*"
+
+
+@functools.cache
+def compiled(store):
+    """Compiles the harness for one store, and returns its class path without Dynamo."""
+    jars = TARGET / f"{store}.classpath"
+    if not jars.exists() or jars.stat().st_mtime < (HERE / "pom.xml").stat().st_mtime:
+        subprocess.run(["mvn", "-B", "-q", f"-P{store}", "dependency:build-classpath", f"-Dmdep.outputFile={jars}"], cwd=HERE, check=True)
+        jars.touch()
+    classes = TARGET / "classes" / store
+    needed = jars.read_text() + (f":{own_library()}" if store == "Dynamo" else "")
+    sources = [HERE / "src/peers" / f"{name}.java" for name in ("Main", f"{store}Peer")]
+    subprocess.run(["javac", "-proc:none", "-d", classes, "-cp", needed, "-sourcepath", HERE / "src", *sources], check=True)
+    return f"{classes}:{HERE / 'src'}:{jars.read_text()}"
+
+
+def own_library():
+    return os.environ.get("DYNAMO_CLASSPATH") or library_of(HERE.parents[2])
+
+
+def java_command(peer, library):
+    class_path = compiled(peer.store)
+    options = ["-Djava.net.preferIPv4Stack=true", *peer.options.split()]
+    if peer.store == "Dynamo":
+        class_path += f":{library or own_library()}"
+    else:
+        options.append(f"@{HERE}/jvm/{peer.store}.options")
+    options += [f"-javaagent:{jar}" for jar in class_path.split(":") if Path(jar).name.startswith("jamm-")]  # Cassandra weighs objects with it.
+    return ["java", *options, *shlex.split(os.environ.get("JAVA_OPTS", "")), "-cp", class_path, "peers.Main", peer.store]
+
+
+def cpu_seconds(stat):
+    """Returns the user and system time in the stat file of a process or thread."""
+    fields = stat.rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / TICKS_PER_SECOND
+
+
+class Cluster(contextlib.AbstractContextManager):
+    """The processes of one peer. The last of them runs the load."""
+
+    def __init__(self, peer, library=None):
+        self.peer = peer
+        self.logs = TARGET / "work" / peer.name
+        self.data = self.logs / "data"
+        self.command = [*java_command(peer, library), str(peer.nodes), str(next(FIRST_PORTS)), str(self.data)]
+        self.processes = []
+
+    def start(self):
+        shutil.rmtree(self.logs, ignore_errors=True)
+        self.data.mkdir(parents=True)
+        for member in [self._spawn(str(index)) for index in range(self.peer.nodes)]:
+            self._answer_of(member)
+        if not self.peer.embedded:
+            self._answer_of(self._spawn("client"))
+
+    def __exit__(self, *failure):
+        for process in self.processes:
+            process.stdin.close()
+        for process in self.processes:
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(5)  # A profiler writes its file now.
+            process.kill()
+        shutil.rmtree(self.data, ignore_errors=True)
+
+    def fill(self, cases):
+        for table, keys, value_bytes in dict.fromkeys((case.table.split("/")[0], self._keys(case), case.value_bytes) for case in cases):
+            self._ask("fill", table, keys, value_bytes)
+
+    def warm_up(self, cases, seconds):
+        """Runs all cases in turns. Every other round has few threads, which leaves the compilers a larger share of the cores."""
+        full = [replace(case, rate=0, pauses=False, threads=min(case.threads, 32)) for case in cases]
+        light = [replace(case, threads=2) for case in full]
+        for case in itertools.islice(itertools.cycle(full + light), seconds):
+            self.run(case, 1)
+
+    def run(self, case, seconds):
+        """Returns the counts and latencies that Tally.java reports."""
+        with self._pausing_a_member() if case.pauses else contextlib.nullcontext():
+            return self._ask("run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate, int(seconds * 1000))
+
+    def measure(self, case, seconds):
+        """Runs the case, and adds its cost. That includes the work that it leaves behind, such as a compaction."""
+        cpu, compiling = self.cpu_seconds(), self._compiler_seconds()
+        result = self.run(case, seconds)
+        self.await_idle()
+        cpu, compiling = self.cpu_seconds() - cpu, self._compiler_seconds() - compiling
+        operations = result["operations"]
+        return {**result, "cpu_micros": cpu * 1e6 / max(operations, 1), "per_second": operations / seconds, "compiler_share": compiling / cpu}
+
+    def await_idle(self):
+        """Waits until the cluster uses less than a quarter of a core, for three seconds at most."""
+        for _ in range(15):
+            before = self.cpu_seconds()
+            time.sleep(0.2)
+            if self.cpu_seconds() - before < 0.05:
+                return
+
+    def cpu_seconds(self):
+        return sum(cpu_seconds(Path(f"/proc/{process.pid}/stat").read_text()) for process in self.processes)
+
+    def _compiler_seconds(self):
+        total = 0
+        for process in self.processes:
+            for thread in Path(f"/proc/{process.pid}/task").iterdir():
+                with contextlib.suppress(OSError):  # The thread has ended.
+                    stat = (thread / "stat").read_text()
+                    total += cpu_seconds(stat) if "CompilerThre" in stat else 0
+        return total
+
+    @contextlib.contextmanager
+    def _pausing_a_member(self):
+        """Stops the second member for 100 ms and lets it run for 20 ms, again and again."""
+        member, done = self.processes[1], threading.Event()
+
+        def pause():
+            while not done.wait(0.02):
+                member.send_signal(signal.SIGSTOP)
+                time.sleep(0.1)
+                member.send_signal(signal.SIGCONT)
+
+        thread = threading.Thread(target=pause)
+        thread.start()
+        try:
+            yield
+        finally:
+            done.set()
+            thread.join()
+
+    def _keys(self, case):
+        return min(case.keys, self.peer.keys_max)
+
+    def _spawn(self, role):
+        with open(self.logs / f"{role}.log", "w") as log:
+            self.processes.append(subprocess.Popen([*self.command, role], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0))
+        return self.processes[-1]
+
+    def _ask(self, *words):
+        self.processes[-1].stdin.write(f"{' '.join(map(str, words))}\n".encode())
+        return self._answer_of(self.processes[-1])
+
+    def _answer_of(self, process):
+        deadline = time.monotonic() + ANSWER_SECONDS_MAX
+        while time.monotonic() < deadline and all(other.poll() is None for other in self.processes):
+            if select.select([process.stdout], [], [], 1)[0]:
+                line = process.stdout.readline()
+                if line.startswith(b"{"):  # The JVM and its agents print here too.
+                    return json.loads(line)
+        raise Failure(f"{self.peer.name}: a process has ended or does not answer; see the logs in {self.logs}")

@@ -1,0 +1,91 @@
+"""What is measured: the peers, the cases, and which peer runs which case."""
+from dataclasses import dataclass, replace
+
+FULL_JVM = "-Xms1g -Xmx1g -XX:+UseG1GC"
+# Twelve optimizing compilers would keep two cores busy for minutes. So clusters that are compared by size all run without one.
+SMALL_JVM = "-Xms256m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+IN_MEMORY = f"{FULL_JVM} -Ddynamo.storage.memory.max-bytes=700MiB"
+BUFFERED = f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Ddynamo.stores.values.durability=buffered"
+
+
+@dataclass(frozen=True)
+class Peer:
+    name: str
+    store: str  # src/peers has a class for each.
+    options: str = FULL_JVM
+    nodes: int = 3
+    keys_max: int = 100_000
+    warm_share: float = 1  # of --warm
+
+    @property
+    def embedded(self):
+        """Whether the last member runs the load. If not, a client in one more process does."""
+        return self.name.endswith("-embedded")
+
+
+@dataclass(frozen=True)
+class Case:
+    name: str
+    read_share: float
+    table: str = "values"  # "values/..." is another way to reach the same data.
+    keys: int = 100_000
+    value_bytes: int = 1024
+    threads: int = 32
+    rate: int = 0  # operations per second; 0 is as many as the threads can do
+    pauses: bool = False  # whether one member is stopped for 100 ms again and again
+    samples: int = 1
+    length: int = 1  # in multiples of --seconds
+
+
+DYNAMO_EMBEDDED = Peer("dynamo-embedded", "Dynamo", IN_MEMORY)
+DYNAMO_UPDATE = Peer("dynamo-update-embedded", "Dynamo", f"{IN_MEMORY} -Dsiblings=true")
+HAZELCAST_EMBEDDED = Peer("hazelcast-embedded", "Hazelcast")
+DYNAMO_BUFFERED = Peer("dynamo-rocksdb-buffered-embedded", "Dynamo", BUFFERED)
+IGNITE = Peer("ignite-persist-embedded", "Ignite")
+DYNAMO = Peer("dynamo", "Dynamo", IN_MEMORY)
+HAZELCAST = Peer("hazelcast", "Hazelcast")
+CASSANDRA = Peer("cassandra", "Cassandra")
+BY_SIZE = {nodes: Peer(f"dynamo-{nodes}", "Dynamo", SMALL_JVM, nodes, keys_max=10_000, warm_share=(nodes + 1) / 25) for nodes in (3, 6, 12)}
+
+# The clusters of a group are up at the same time, and take turns.
+GROUPS = [[DYNAMO, HAZELCAST], [DYNAMO_BUFFERED, IGNITE], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED], [CASSANDRA]]
+GROUPS += [[peer] for peer in BY_SIZE.values()]
+
+A = Case("A", 0.5, samples=2)
+C = Case("C", 1, samples=2)
+C_R1 = replace(C, name="C-r1", table="values/r1")
+PACED = Case("paced", 0.5, threads=128, rate=1000)
+PAUSES = replace(PACED, name="pauses", pauses=True)
+RING = replace(PACED, name="ring", rate=500, samples=2, length=2)
+ANY = replace(RING, name="any", table="values/any")
+RECORD = Case("record", 0, "records", keys=1000, value_bytes=75)  # 100 characters of Base64
+COUNTER = Case("counter", 0, "counters", keys=1000, value_bytes=0)
+
+
+def put_and_get(value_bytes, keys, threads=32):
+    put = Case(f"put-{value_bytes}", 0, keys=keys, value_bytes=value_bytes, threads=threads)
+    return put, replace(put, name=f"get-{value_bytes}", read_share=1)
+
+
+VALUES = {
+    "64 B": put_and_get(64, 10_000),
+    "1 KiB": put_and_get(1024, 100_000),
+    "32 KiB": put_and_get(32 * 1024, 1000),
+    "1 MB": put_and_get(1_000_000, 32, threads=4),
+}
+
+# Each suite lists cases and the peers that run them, in the order in which they run.
+SUITES = {
+    "goals": [
+        ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
+        ([C_R1], [DYNAMO]),
+        ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),
+    ],
+    "questions": [
+        ([PACED], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
+        ([RECORD, COUNTER, *(case for pair in VALUES.values() for case in pair)], [DYNAMO, HAZELCAST]),
+        ([PAUSES], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
+        ([A, C], list(BY_SIZE.values())),
+        ([RING, ANY], [BY_SIZE[6]]),
+    ],
+}

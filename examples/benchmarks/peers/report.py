@@ -1,0 +1,104 @@
+"""Prints the samples of a results file as Markdown tables. A cell shows all its samples, and a dash if it has none."""
+import json
+from statistics import mean
+
+import plan
+from plan import A, C, C_R1, DYNAMO, HAZELCAST
+
+PERCENTILES = ("p50", "p99", "p99.9")
+
+# The title of a row, our peer, the other one, and the goals for the ratio of their CPU in A and in C.
+GOALS = [
+    ("embedded, memory ÷ Hazelcast embedded", plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED, 0.6, 0.8),
+    ("the same with `update` on siblings", plan.DYNAMO_UPDATE, plan.HAZELCAST_EMBEDDED, 1.0, 0.9),
+    ("embedded, RocksDB `buffered` ÷ Ignite persistent", plan.DYNAMO_BUFFERED, plan.IGNITE, 0.8, 0.7),
+    ("`DynamoClient` ÷ Hazelcast's client", DYNAMO, HAZELCAST, 0.9, 1.5),
+]
+GOAL_R1 = 1.0
+
+
+class Results:
+    """The samples of the last run of each peer and case."""
+
+    def __init__(self, file, without_compilers):
+        self.cells = {}
+        for sample in map(json.loads, file.read_text().splitlines()):
+            if without_compilers:
+                sample["cpu_micros"] *= 1 - sample["compiler_share"]
+            cell = sample["peer"], sample["case"]
+            self.cells[cell] = [earlier for earlier in self.cells.get(cell, []) if earlier["run"] == sample["run"]] + [sample]
+
+    def problems(self):
+        return [f"{peer} {case}: {sample['errors']} errors and {sample['misses']} misses, {sample['operations']} operations answered"
+                for (peer, case), samples in self.cells.items()
+                for sample in samples if sample["errors"] or sample["misses"] or not sample["operations"]]
+
+    def samples(self, peer, case):
+        return self.cells.get((peer.name, case.name), [])
+
+    def cell(self, peer, case, show):
+        return "; ".join(map(show, self.samples(peer, case))) or "–"
+
+    def cpu(self, peer, case):
+        return self.cell(peer, case, lambda sample: f"{sample['cpu_micros']:,.0f}")
+
+    def per_second(self, peer, case):
+        return self.cell(peer, case, lambda sample: f"{sample['per_second']:,.0f}")
+
+    def latencies(self, peer, case, figures=PERCENTILES):
+        """Returns a cell for reads and one for writes, in milliseconds."""
+        def show(micros):
+            return " / ".join(f"{micros[figure] / 1000:.{2 if micros[figure] < 10_000 else 0}f}" for figure in figures)
+
+        return [self.cell(peer, case, lambda sample: show(sample[kind])) for kind in ("read", "write")]
+
+    def ratio(self, ours, our_case, theirs, their_case):
+        costs = [[sample["cpu_micros"] for sample in self.samples(*cell)] for cell in ((ours, our_case), (theirs, their_case))]
+        return f"{mean(costs[0]) / mean(costs[1]):.2f}" if all(costs) else "–"
+
+
+def table(header, rows):
+    for row in [header, ["---"] * len(header), *rows]:
+        print(f"| {' | '.join(map(str, row))} |")
+    print()
+
+
+def print_goals(results):
+    rows = [[title, results.ratio(ours, A, theirs, A), results.ratio(ours, C, theirs, C), f"≤ {goal_a}", f"≤ {goal_c}"]
+            for title, ours, theirs, goal_a, goal_c in GOALS]
+    rows.append(["the same with R = 1", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C), "", f"≤ {GOAL_R1}"])
+    table(["CPU for each operation", "A", "C", "goal A", "goal C"], rows)
+
+    _, peers = plan.SUITES["goals"][0]
+    rows = [[peer.name, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)] for peer in peers]
+    rows.append(["dynamo, R = 1", "", results.cpu(DYNAMO, C_R1), "", results.per_second(DYNAMO, C_R1)])
+    table(["", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"], rows)
+
+    table(["A: p50 / p99 / p99.9, ms", "reads, 1,000 operations a second", "writes", "reads, 32 threads at full speed", "writes"],
+          [[peer.name, *results.latencies(peer, plan.PACED), *results.latencies(peer, A)] for peer in (DYNAMO, HAZELCAST, plan.CASSANDRA)])
+
+
+def print_questions(results):
+    clients = DYNAMO, HAZELCAST
+    table(["CPU µs, by the size of a value", "put: Dynamo", "Hazelcast", "get: Dynamo", "Hazelcast"],
+          [[size, *(results.cpu(peer, case) for case in cases for peer in clients)] for size, cases in plan.VALUES.items()])
+
+    table(["", "CPU µs: Dynamo", "Hazelcast", "per second: Dynamo", "Hazelcast"],
+          [[title, *(results.cpu(peer, case) for peer in clients), *(results.per_second(peer, case) for peer in clients)]
+           for title, case in (("set one of ten fields of a record", plan.RECORD), ("add to a counter", plan.COUNTER))])
+
+    table(["1,000 operations a second: p50 / p99 / p99.9, ms", "reads", "writes", "reads while a member pauses", "writes"],
+          [[peer.name, *results.latencies(peer, plan.PACED), *results.latencies(peer, plan.PAUSES)]
+           for peer in (plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED, *clients)])
+
+    table(["nodes, without the optimizing compiler", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"],
+          [[nodes, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)]
+           for nodes, peer in plan.BY_SIZE.items()])
+
+    six = plan.BY_SIZE[6]
+    table(["six nodes, 500 operations a second, ms", "p99.9: reads", "writes", "mean: reads", "writes", "CPU µs"],
+          [[title, *results.latencies(six, case, ["p99.9"]), *results.latencies(six, case, ["mean"]), results.cpu(six, case)]
+           for title, case in (("the client asks any node", plan.ANY), ("the client knows the ring", plan.RING))])
+
+
+PRINTERS = {"goals": print_goals, "questions": print_questions}

@@ -1,0 +1,101 @@
+package peers;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.json.Counters;
+import java.util.Optional;
+
+/** Dynamo over gRPC, with N = 3 and R = W = 2. System properties that begin with "dynamo." are settings of the nodes. */
+final class DynamoPeer implements Peer {
+    private static final String TIMEOUT = "5s"; // Cold JVMs on shared cores miss the default.
+
+    private Dynamo dynamo;
+    private DynamoConfig clientConfig;
+
+    @Override
+    public void join(Layout layout, int index) throws InterruptedException {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("node.id", "node" + index)
+                .with("transport.grpc.port", layout.port(index))
+                .with("cluster.ready-timeout", "2m")
+                .with("request.timeout", TIMEOUT)
+                .withSystemProperties();
+        for (int i = 0; i < layout.nodes(); i++) { // All are seeds, so they found the cluster together.
+            config = config.with("cluster.seeds." + i, layout.addresses().get(i));
+        }
+        if (config.get("storage.engine").equals(Optional.of("rocksdb"))) {
+            config = config.with("storage.rocksdb.path", layout.directory(index));
+        }
+        DynamoNode node = DynamoNode.open(config);
+        Peer.await(() -> node.view().members().size() == layout.nodes()
+                && node.health().ready()
+                && node.health().missing().isEmpty());
+        dynamo = node;
+    }
+
+    @Override
+    public void connect(Layout layout) {
+        clientConfig = DynamoConfig.empty()
+                .with("client.seeds", String.join(",", layout.addresses()))
+                .with("client.timeout", TIMEOUT);
+        dynamo = DynamoClient.connect(clientConfig);
+    }
+
+    @Override
+    public Table table(String name) {
+        return switch (name) {
+            case "values" -> Boolean.getBoolean("siblings") ? siblings() : lastWriteWins(dynamo);
+            case "values/r1" -> lastWriteWins(dynamo, Option.r(1));
+            case "values/any" -> lastWriteWins(DynamoClient.connect(clientConfig.with("client.routing", "any")));
+            case "records" -> records();
+            case "counters" -> counters();
+            default -> throw new IllegalArgumentException("Dynamo has no table " + name);
+        };
+    }
+
+    private static Table lastWriteWins(Dynamo dynamo, Option... readOptions) {
+        Store<byte[]> store = dynamo.store("values", Codec.bytes(), Reconciler.lastWriteWins());
+        return new Table(
+                key -> store.get(key, readOptions).value().isPresent(),
+                (key, value) -> store.put(key, value, Context.none()));
+    }
+
+    private Table siblings() {
+        Store<byte[]> store = dynamo.store("values", Codec.bytes(), (first, second) -> first);
+        return new Table(
+                key -> store.get(key).value().isPresent(),
+                (key, value) -> store.update(key, old -> Optional.of(value)));
+    }
+
+    private Table records() {
+        Store<Document> store = dynamo.store("records", Document.CODEC, Document.RECONCILER);
+        return new Table(
+                key -> store.get(key).value().isPresent(),
+                (key, value) -> {
+                    String field = Table.anyField();
+                    store.update(key, old -> Optional.of(old.orElseThrow().set(field, Table.text(value))));
+                },
+                (key, value) -> store.update(key, old -> Optional.of(withAllFields(Table.text(value)))));
+    }
+
+    private static Document withAllFields(String text) {
+        Document document = Document.EMPTY;
+        for (String field : Table.FIELDS) {
+            document = document.set(field, text);
+        }
+        return document;
+    }
+
+    private Table counters() {
+        Counters counters = Counters.open(dynamo, "counters");
+        return new Table(key -> counters.get(key) > 0, (key, value) -> counters.add(key, 1));
+    }
+}

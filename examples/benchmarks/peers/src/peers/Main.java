@@ -1,0 +1,74 @@
+package peers;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Runs one process of a cluster for cluster.py: a member or a client. It answers each line of its input with a line of
+ * JSON, and ends with its input.
+ *
+ * <pre>
+ * arguments: STORE NODES FIRST_PORT DIRECTORY (INDEX | client)
+ * input:     fill TABLE KEYS BYTES
+ *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
+ * </pre>
+ */
+public final class Main {
+    private final Peer peer;
+    private final Map<String, Load> loads = new HashMap<>();
+
+    private Main(Peer peer) {
+        this.peer = peer;
+    }
+
+    public static void main(String[] args) {
+        PrintStream driver = System.out;
+        System.setOut(System.err);
+        try {
+            Main main = new Main(start(args));
+            driver.println("{}");
+            BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
+            for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+                driver.println(main.answer(line.split(" ")));
+            }
+            Runtime.getRuntime().halt(0); // An orderly shutdown would move data to members that are ending too.
+        } catch (Throwable e) {
+            e.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static Peer start(String[] args) throws Exception {
+        Peer peer = (Peer) Class.forName("peers." + args[0] + "Peer")
+                .getDeclaredConstructor()
+                .newInstance();
+        Layout layout = new Layout(Integer.parseInt(args[1]), Integer.parseInt(args[2]), Path.of(args[3]));
+        if (args[4].equals("client")) {
+            peer.connect(layout);
+        } else {
+            peer.join(layout, Integer.parseInt(args[4]));
+        }
+        return peer;
+    }
+
+    private String answer(String[] words) throws Exception {
+        Load load = loads.computeIfAbsent(
+                String.join(" ", words[1], words[2], words[3]),
+                unused -> new Load(peer.table(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3])));
+        if (words[0].equals("fill")) {
+            load.fill();
+            return "{}";
+        }
+        return load.run(
+                        Double.parseDouble(words[4]),
+                        Integer.parseInt(words[5]),
+                        Integer.parseInt(words[6]),
+                        Duration.ofMillis(Long.parseLong(words[7])))
+                .toJson();
+    }
+}

@@ -1,0 +1,21 @@
+package peers;
+
+import java.util.function.BooleanSupplier;
+
+/** A store under test. A process either joins its cluster or connects to it, once. */
+interface Peer {
+    /** Starts the member with this index, from 0, and returns when the cluster has all its members. */
+    void join(Layout layout, int index) throws Exception;
+
+    /** Connects as a client to a cluster that is complete. */
+    void connect(Layout layout);
+
+    /** Opens one of the tables that plan.py names. */
+    Table table(String name);
+
+    static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(100);
+        }
+    }
+}
