@@ -5,10 +5,11 @@ import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Counts the requests of remote clients like the node's own operations, and answers them off the node's threads. */
-record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteStore {
+record ServedStore(Stores stores, ByteStore bytes, String name, Executor answers) implements ByteStore {
 
     @Override
     public long timeoutNanos(RequestOptions options, boolean isWrite) {
@@ -29,7 +30,7 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
                 return false; // the transport has admitted it
             }
         };
-        return put.start(() -> Operation.sendOnce(put, write, leftNanos), stores.runtime.answers());
+        return put.start(() -> Operation.sendOnce(put, write, leftNanos), answers);
     }
 
     @Override
@@ -45,12 +46,12 @@ record ServedStore(Stores stores, ByteStore bytes, String name) implements ByteS
     private <T> CompletableFuture<T> read(
             Verb verb, String key, RequestOptions options, Supplier<CompletableFuture<T>> request) {
         Operation<T> read = new Operation<>(stores, bytes, name, verb, key, options);
-        return read.start(() -> Step.await(request.get(), Step.Done::new), stores.runtime.answers());
+        return read.start(() -> Step.await(request.get(), Step.Done::new), answers);
     }
 
     @Override
     public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
         Operation<CompleteRead> get = new Operation<>(stores, bytes, name, Verb.GET, key, RequestOptions.NONE);
-        return get.start(() -> Step.await(bytes.getComplete(key, leftNanos), Step.Done::new), stores.runtime.answers());
+        return get.start(() -> Step.await(bytes.getComplete(key, leftNanos), Step.Done::new), answers);
     }
 }

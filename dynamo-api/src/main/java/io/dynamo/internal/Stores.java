@@ -12,6 +12,7 @@ import io.dynamo.spi.NodeRuntime;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -77,8 +78,8 @@ public final class Stores {
     }
 
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */
-    public ByteStore serve(String name, ByteStore bytes) {
-        return new ServedStore(this, bytes, name);
+    public ByteStore serve(String name, ByteStore bytes, Executor answers) {
+        return new ServedStore(this, bytes, name, answers);
     }
 
     /** See {@link io.dynamo.spi.ClientService#documents}. */

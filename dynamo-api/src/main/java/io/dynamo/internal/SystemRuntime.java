@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Provides the threads, clocks and randomness of the JVM to a node or client. One thread runs timers, one runs tasks that lanes
- * leave over, up to two answer remote clients. {@link CallbackThreads} run the application's callbacks. All are daemons.
+ * leave over, up to two work outside lanes. {@link CallbackThreads} run the application's callbacks. All are daemons.
  */
 public final class SystemRuntime implements NodeRuntime, AutoCloseable {
 

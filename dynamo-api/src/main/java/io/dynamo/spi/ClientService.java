@@ -8,6 +8,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * Serves clients outside the node's process; a transport makes it available on the network. Values are bytes: each
@@ -18,12 +19,13 @@ import java.util.List;
 public interface ClientService {
 
     /**
-     * Opens a store. Its requests count towards the limits of the node, and complete on threads that may answer a client.
+     * Opens a store. Its requests count towards the limits of the node, and complete on the given executor.
      *
      * @param mode the mode that the client expects, which defines a new store; {@code UNDECIDED} for any
+     * @param answers runs tasks that do not block
      * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
-    ByteStore store(String name, StoreMode mode);
+    ByteStore store(String name, StoreMode mode, Executor answers);
 
     /**
      * Opens a store of documents, for changes that the node makes on behalf of a client. The application may have the same

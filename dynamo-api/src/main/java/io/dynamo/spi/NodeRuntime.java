@@ -81,7 +81,7 @@ public interface NodeRuntime {
     Executor callbacks();
 
     /**
-     * Returns the executor for answers to remote clients. It runs none of the application's code, which could block it.
+     * Returns the executor for the library's own work outside the lanes. It runs none of the application's code, which could block it.
      *
      * @return an executor whose tasks do not block
      */

@@ -19,6 +19,7 @@ import java.util.Map;
  * @param timeout the time limit of an operation, including all attempts
  * @param connectTimeout the time limit for the first fetch of the ring, including all attempts
  * @param refresh the interval at which the ring is fetched
+ * @param followsRing whether a request goes to an owner of its key first
  * @param inFlightMax the number of operations that may run at the same time
  * @param maxResponseBytes the size of the largest response accepted
  */
@@ -28,6 +29,7 @@ record ClientSettings(
         Duration timeout,
         Duration connectTimeout,
         Duration refresh,
+        boolean followsRing,
         int inFlightMax,
         int maxResponseBytes,
         Tls tls) {
@@ -70,12 +72,17 @@ record ClientSettings(
         if (responseBytes > RESPONSE_BYTES_MAX) {
             client.refuse("max-response", "a size from 1MiB to 256MiB");
         }
+        String routing = client.text("routing", "ring");
+        if (!List.of("ring", "any").contains(routing)) {
+            client.refuse("routing", "ring or any");
+        }
         ClientSettings settings = new ClientSettings(
                 seeds(client, own),
                 client.text("cluster", ""),
                 duration(client, "timeout", Duration.ofSeconds(2)),
                 duration(client, "connect-timeout", Duration.ofSeconds(15)),
                 duration(client, "refresh", Duration.ofSeconds(10)),
+                routing.equals("ring"),
                 (int) client.number("in-flight", 10_000, 1, 1_000_000),
                 (int) responseBytes,
                 tls(client));

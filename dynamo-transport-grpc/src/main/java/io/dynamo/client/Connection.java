@@ -26,6 +26,7 @@ final class Connection {
     private final ScheduledExecutorService timer;
     private final SystemRuntime runtime = new SystemRuntime("client");
     private final Channels channels;
+    private final Calls calls;
     private final RingCache ring;
     private volatile boolean closed;
 
@@ -38,6 +39,7 @@ final class Connection {
             timer.shutdownNow();
             throw e;
         }
+        calls = new Calls(channels, settings.maxResponseBytes());
         ring = new RingCache(settings, channels);
     }
 
@@ -62,11 +64,7 @@ final class Connection {
     }
 
     private static ScheduledExecutorService timerThread() {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, task -> daemon(task, "dynamo-client-timer"));
-        // Otherwise the memory of an answered call would be held until its timer expires.
-        timer.setRemoveOnCancelPolicy(true);
-        return timer;
+        return new ScheduledThreadPoolExecutor(1, task -> daemon(task, "dynamo-client-timer"));
     }
 
     NodeRuntime runtime() {
@@ -84,7 +82,7 @@ final class Connection {
     /** Sends a request to the nodes of a key's preference list, one after another. */
     <Q, A> CompletableFuture<A> ask(
             FailoverCall.Operation<Q, A> operation, String key, boolean repeated, ToLongFunction<A> ringOf) {
-        return ask(operation, ring.nodesFor(key), repeated, ringOf);
+        return ask(operation, settings.followsRing() ? ring.nodesFor(key) : ring.anyNodes(), repeated, ringOf);
     }
 
     /** Sends a request to one member, or to any node if its address is not known yet. */
@@ -104,7 +102,7 @@ final class Connection {
             return CompletableFuture.failedFuture(
                     new UnavailableException(operation.name() + ": the client is closed"));
         }
-        return new FailoverCall<>(operation, channels, timer, nodes, repeated)
+        return new FailoverCall<>(operation, channels, calls, nodes, repeated)
                 .start()
                 .whenComplete((answered, failure) -> {
                     if (failure instanceof WriteIdException) {

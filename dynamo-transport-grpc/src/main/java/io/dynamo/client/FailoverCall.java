@@ -11,20 +11,13 @@ import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.Library;
 import io.dynamo.spi.Address;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -61,7 +54,7 @@ final class FailoverCall<Q, A> {
 
     private final Operation<Q, A> operation;
     private final Channels channels;
-    private final ScheduledExecutorService timer;
+    private final Calls calls;
     private final List<Address> nodes;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
@@ -77,15 +70,10 @@ final class FailoverCall<Q, A> {
     /** A response and the node that sent it. */
     record Answered<A>(A answer, Address by) {}
 
-    FailoverCall(
-            Operation<Q, A> operation,
-            Channels channels,
-            ScheduledExecutorService timer,
-            List<Address> nodes,
-            boolean repeated) {
+    FailoverCall(Operation<Q, A> operation, Channels channels, Calls calls, List<Address> nodes, boolean repeated) {
         this.operation = operation;
         this.channels = channels;
-        this.timer = timer;
+        this.calls = calls;
         this.nodes = nodes;
         this.mayHaveArrived = repeated;
     }
@@ -123,7 +111,7 @@ final class FailoverCall<Q, A> {
         if (operation.isHedged() && next < nodes.size()) {
             long delay = operation.timeout().toNanos() / HEDGE_PARTS;
             try {
-                hedgeTimer = timer.schedule(this::onSilence, delay, TimeUnit.NANOSECONDS);
+                hedgeTimer = channels.loop().schedule(this::onSilence, delay, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The client is closing, which ends the attempt.
                 hedgeTimer = null;
@@ -155,7 +143,7 @@ final class FailoverCall<Q, A> {
     private void succeeded(Try attempt, A answer) {
         channels.answered(attempt.node);
         if (result.complete(new Answered<>(answer, attempt.node))) {
-            end();
+            end(attempt);
         }
     }
 
@@ -163,13 +151,14 @@ final class FailoverCall<Q, A> {
      * Cancels the other attempts. One that is sent later could apply the write again after another client has replaced
      * it.
      */
-    private void end() {
+    private void end(Try winner) {
         List<Try> others;
         synchronized (this) {
             disarm();
+            open.remove(winner);
             others = List.copyOf(open);
         }
-        others.forEach(Try::cancel);
+        others.forEach(other -> other.cancel.run());
     }
 
     private void failed(Try attempt, Throwable thrown) {
@@ -234,39 +223,22 @@ final class FailoverCall<Q, A> {
     }
 
     /** One attempt on one node. */
-    private final class Try extends ClientStreamTracer.Factory implements StreamObserver<A> {
+    private final class Try implements Calls.Listener<A> {
         private final Address node;
         private volatile boolean wasSent;
-        private volatile @Nullable ClientCall<Q, A> call;
+        private volatile Runnable cancel = () -> {};
 
         Try(Address node) {
             this.node = node;
         }
 
         void begin(Q request) {
-            CallOptions options = CallOptions.DEFAULT
-                    .withDeadlineAfter(Math.max(1, leftNanos()), TimeUnit.NANOSECONDS)
-                    .withStreamTracerFactory(this);
-            ClientCall<Q, A> begun = channels.to(node).newCall(operation.method(), options);
-            call = begun;
-            ClientCalls.asyncUnaryCall(begun, request, this);
-        }
-
-        void cancel() {
-            ClientCall<Q, A> begun = call;
-            if (begun != null) {
-                begun.cancel("another node has answered", null);
-            }
+            cancel = calls.begin(node, operation.method(), request, Math.max(1, leftNanos()), this);
         }
 
         @Override
-        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                @Override
-                public void outboundMessage(int number) {
-                    wasSent = true;
-                }
-            };
+        public void onSent() {
+            wasSent = true;
         }
 
         @Override

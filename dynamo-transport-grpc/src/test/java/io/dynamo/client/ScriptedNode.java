@@ -2,7 +2,9 @@ package io.dynamo.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import io.dynamo.client.mapping.CallProtocol;
 import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.CallsGrpc;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
 import io.dynamo.client.proto.GetRequest;
@@ -16,9 +18,13 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteId;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.client.service.CallsService;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
@@ -56,8 +62,25 @@ final class ScriptedNode {
     private volatile RingResponse ring = RingResponse.getDefaultInstance();
 
     ScriptedNode() throws IOException {
+        this(false);
+    }
+
+    /** Returns a node that accepts a stream, and reads nothing of it. */
+    static ScriptedNode deaf() throws IOException {
+        return new ScriptedNode(true);
+    }
+
+    private ScriptedNode(boolean isDeaf) throws IOException {
+        ServerServiceDefinition calls = isDeaf
+                ? ServerServiceDefinition.builder(CallsGrpc.SERVICE_NAME)
+                        .addMethod(CallProtocol.EXCHANGE, (stream, headers) -> {
+                            stream.sendHeaders(new Metadata());
+                            return new ServerCall.Listener<>() {};
+                        })
+                        .build()
+                : CallsService.of(new KeyValue(), (connection, method, request) -> request, Runnable::run);
         server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new KeyValue())
+                .addService(calls)
                 .addService(new Admin())
                 .build()
                 .start();

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Serves remote clients, whose calls a transport receives, on an embedded node. Thread: any. */
 final class EmbeddedClientService implements ClientService {
@@ -33,8 +34,8 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
-    public ByteStore store(String name, StoreMode mode) {
-        return node.serve(name, mode);
+    public ByteStore store(String name, StoreMode mode, Executor answers) {
+        return node.serve(name, mode, answers);
     }
 
     @Override

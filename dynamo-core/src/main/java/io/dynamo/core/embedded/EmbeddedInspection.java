@@ -64,7 +64,7 @@ final class EmbeddedInspection implements Inspection {
         } else if (question instanceof Question.Get get) {
             return get(get);
         } else if (question instanceof Question.Keys keys) {
-            ByteStore store = node.serve(keys.store(), StoreMode.UNDECIDED);
+            ByteStore store = node.serve(keys.store(), StoreMode.UNDECIDED, answers);
             return store.keys(keys.page(), RequestOptions.NONE, store.timeoutNanos(RequestOptions.NONE, false))
                     .thenApply(page -> new Question.KeyPage(page.items(), page.next()));
         } else if (question instanceof Question.Roots roots) {
@@ -95,7 +95,7 @@ final class EmbeddedInspection implements Inspection {
     }
 
     private CompletableFuture<Question.Siblings> get(Question.Get get) {
-        ByteStore store = node.serve(get.store(), StoreMode.UNDECIDED);
+        ByteStore store = node.serve(get.store(), StoreMode.UNDECIDED, answers);
         return store.get(get.key(), RequestOptions.NONE, store.timeoutNanos(RequestOptions.NONE, false))
                 .thenApply(read -> new Question.Siblings(
                         read.values().stream()

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -85,9 +86,9 @@ public final class EmbeddedNode implements DynamoNode {
     }
 
     /** Opens a store for a remote client. The cluster's definition counts, whatever this node has configured. */
-    ByteStore serve(String name, StoreMode mode) {
+    ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
-        return stores.serve(name, new NodeByteStore(core, name, mode, tokens));
+        return stores.serve(name, new NodeByteStore(core, name, mode, tokens), answers);
     }
 
     AsyncStore<Document> serveDocuments(String name) {

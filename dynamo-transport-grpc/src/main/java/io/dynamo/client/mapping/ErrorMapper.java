@@ -129,9 +129,7 @@ public final class ErrorMapper {
                 .setMessage(shortened(String.valueOf(cause.getMessage())))
                 .addDetails(Any.pack(failure))
                 .build();
-        Metadata trailers = new Metadata();
-        trailers.put(DETAILS, details.toByteArray());
-        return code(failure).toStatus().withDescription(details.getMessage()).asRuntimeException(trailers);
+        return fromProto(details);
     }
 
     private static String shortened(String message) {
@@ -248,6 +246,25 @@ public final class ErrorMapper {
         } catch (InvalidProtocolBufferException e) {
             return null;
         }
+    }
+
+    /** Returns an error as it travels in a client's stream. */
+    public static RpcStatus toProto(Throwable thrown) {
+        Status status = Status.fromThrowable(thrown);
+        RpcStatus.Builder error = RpcStatus.newBuilder()
+                .setCode(status.getCode().value())
+                .setMessage(Objects.requireNonNullElse(status.getDescription(), ""));
+        Failure failure = failureOf(thrown);
+        return (failure == null ? error : error.addDetails(Any.pack(failure))).build();
+    }
+
+    /** Returns the error that a unary call would have ended with. */
+    public static StatusRuntimeException fromProto(RpcStatus error) {
+        Metadata trailers = new Metadata();
+        trailers.put(DETAILS, error.toByteArray());
+        return Status.fromCodeValue(error.getCode())
+                .withDescription(error.getMessage())
+                .asRuntimeException(trailers);
     }
 
     public static Outcome outcome(Failure failure) {

@@ -14,13 +14,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** A unary gRPC call that passes the {@link Admission}. Thread: created in the call's context; then any. */
+/** A call, unary or in a stream, that passes the {@link Admission}. Thread: created in the call's context; then any. */
 abstract class AdmittedCall implements Admission.Call {
 
     private static final Context.Key<Object> CONNECTION = Context.key("the caller's address");
@@ -34,23 +36,30 @@ abstract class AdmittedCall implements Admission.Call {
     private final Admission admission;
     private final Executor loop;
     private final Context context = Context.current();
-    private final Object connection = CONNECTION.get();
+    private final CallsService.@Nullable Streamed<?> streamed;
+    private final Object connection;
+
     private final long arrivedNanos = System.nanoTime();
     private final long bytes;
     private final long limitNanos;
     private long leftNanos = Long.MAX_VALUE;
 
     /** {@code timeoutMillis} is that of the request's options, unsigned; 0 if it has none. */
-    AdmittedCall(Admission admission, Executor loop, MessageLite request, int timeoutMillis) {
-        Deadline deadline = context.getDeadline();
+    AdmittedCall(Admission admission, Executor loop, MessageLite request, int timeoutMillis, StreamObserver<?> answer) {
+        this.streamed = answer instanceof CallsService.Streamed<?> call ? call : null;
+        this.connection = streamed == null ? CONNECTION.get() : streamed.stream();
         this.admission = admission;
         this.loop = loop;
         this.bytes = CALL_BYTES + (long) request.getSerializedSize();
         this.limitNanos = Math.min(
-                deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS),
+                streamed == null ? leftOf(context.getDeadline()) : streamed.leftNanos,
                 timeoutMillis == 0
                         ? Long.MAX_VALUE
                         : TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(timeoutMillis)));
+    }
+
+    private static long leftOf(@Nullable Deadline deadline) {
+        return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     }
 
     /** Returns a service whose calls know their connection. */
@@ -91,7 +100,7 @@ abstract class AdmittedCall implements Admission.Call {
 
     @Override
     public final boolean isCancelled() {
-        return context.isCancelled();
+        return streamed == null ? context.isCancelled() : streamed.isCancelled();
     }
 
     @Override

@@ -54,7 +54,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     public void get(GetDocumentRequest request, StreamObserver<GetDocumentResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             // Without a mode, so that a read defines no store.
-            ByteStore store = services.node(request.getCluster()).store(request.getStore(), StoreMode.UNDECIDED);
+            ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
             return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApply(this::merged);
@@ -80,7 +80,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                         "changes: " + request.getChangesCount() + "; allowed: at most " + CHANGES_MAX);
             }
             Option[] given = OptionMapper.options(request.getOptions());
-            long timeoutNanos = node.store(request.getStore(), StoreMode.SIBLINGS)
+            long timeoutNanos = services.store(request.getCluster(), request.getStore(), StoreMode.SIBLINGS)
                     .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
             Option[] options = Arrays.copyOf(given, given.length + 1);
             options[given.length] = Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)));

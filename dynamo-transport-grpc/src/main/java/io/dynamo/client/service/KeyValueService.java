@@ -53,7 +53,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     @Override
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
         services.admit(request, 0, answer, call -> {
-            services.node(request.getCluster()).store(request.getStore(), ApiMapper.mode(request.getMode()));
+            services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
             return CompletableFuture.completedFuture(OpenResponse.getDefaultInstance());
         });
     }
@@ -62,7 +62,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
+            ByteStore store =
+                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
             if (request.getComplete()) {
@@ -80,7 +81,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
+            ByteStore store =
+                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
             return store.keys(
                             request.getPage().toByteArray(),
@@ -98,7 +100,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void scan(ScanRequest request, StreamObserver<ScanResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store = node.store(request.getStore(), ApiMapper.mode(request.getMode()));
+            ByteStore store =
+                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
             List<Option> given = new ArrayList<>(List.of(OptionMapper.options(request.getOptions())));
             if (!request.getAfter().isEmpty()) {
                 given.add(Option.after(request.getAfter()));
@@ -119,8 +122,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.node(request.getCluster())
-                                .store(request.getStore(), ApiMapper.mode(request.getMode())),
+                        services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
                         request.getValue().toByteArray(),
                         request.getSeen(),
@@ -137,8 +139,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.node(request.getCluster())
-                                .store(request.getStore(), ApiMapper.mode(request.getMode())),
+                        services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
                         null,
                         request.getSeen(),
@@ -175,7 +176,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             answer.onError(ErrorMapper.ofRead(e));
             return;
         }
-        admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis()) {
+        admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis(), answer) {
             @Override
             CompletionStage<?> serve() {
                 return attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {

@@ -2,9 +2,11 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.Health;
+import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
+import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -41,7 +43,16 @@ public final class RemoteServices {
             var unused = loop.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         };
         this.admission = new Admission(
-                System::nanoTime, later, Runtime.getRuntime().maxMemory() / HEAP_PARTS, new Floods(setPaused));
+                System::nanoTime,
+                later,
+                Runtime.getRuntime().maxMemory() / HEAP_PARTS,
+                new Floods((connection, isPaused) -> {
+                    if (connection instanceof CallsService stream) {
+                        stream.setPaused(isPaused);
+                    } else {
+                        setPaused.accept(connection, isPaused);
+                    }
+                }));
 
         this.loop = loop;
     }
@@ -52,6 +63,11 @@ public final class RemoteServices {
                 AdmittedCall.enabledFor(new KeyValueService(this, admission)),
                 AdmittedCall.enabledFor(DocumentsService.of(this)),
                 new AdminService(this).bindService());
+    }
+
+    /** Returns the service for the streams of {@code DynamoClient}, which has its guard check each call. */
+    public ServerServiceDefinition streams(CallsService.Guard guard) {
+        return CallsService.of(new KeyValueService(this, admission), guard, loop);
     }
 
     /** Starts serving clients. */
@@ -84,6 +100,11 @@ public final class RemoteServices {
         return open;
     }
 
+    /** Opens a store of the node. Its requests complete on the event loop that answers the client. */
+    ByteStore store(String cluster, String name, StoreMode mode) {
+        return node(cluster).store(name, mode, loop);
+    }
+
     /**
      * Returns the node.
      *
@@ -103,7 +124,7 @@ public final class RemoteServices {
             int timeoutMillis,
             StreamObserver<A> answer,
             Function<AdmittedCall, CompletionStage<A>> work) {
-        admission.offer(new AdmittedCall(admission, loop, request, timeoutMillis) {
+        admission.offer(new AdmittedCall(admission, loop, request, timeoutMillis, answer) {
             @Override
             CompletionStage<?> serve() {
                 return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.service.CallsService;
 import io.dynamo.spi.ClientService;
 import io.dynamo.transport.grpc.Rights.Right;
 import io.grpc.Attributes;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Checks each request of each service against the {@link Rights} of the caller's certificate (ADR 0053). Members may do
  * everything, and so may all callers without TLS. Thread: event loops.
  */
-final class AccessControl extends ServerTransportFilter implements ServerInterceptor {
+final class AccessControl extends ServerTransportFilter implements ServerInterceptor, CallsService.Guard {
 
     /** What a method needs. The rights to read and write concern the field {@code store} of its request. */
     enum Rule {
@@ -49,6 +50,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
     /** The rules by method. A method without one is for members only. */
     static final Map<String, Rule> RULES = Map.ofEntries(
             Map.entry("dynamo.internal.v1.Pipe/Frames", Rule.NODE),
+            // Each call in this stream is also checked by its own rule.
+            Map.entry("dynamo.internal.v1.Calls/Exchange", Rule.CLIENT),
             Map.entry("grpc.health.v1.Health/Check", Rule.CLIENT),
             Map.entry("grpc.health.v1.Health/Watch", Rule.CLIENT),
             Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule.CLIENT),
@@ -133,6 +136,12 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
                 }
             }
         };
+    }
+
+    @Override
+    public Message check(Attributes connection, String method, Message request) {
+        List<String> names = connection.get(NAMES);
+        return names == null ? request : check(names, method, request);
     }
 
     /**

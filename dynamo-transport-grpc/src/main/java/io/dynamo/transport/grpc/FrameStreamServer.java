@@ -3,6 +3,7 @@ package io.dynamo.transport.grpc;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport.Receiver;
 import io.dynamo.spi.TransportProvider.Identity;
+import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.grpc.Grpc;
 import io.grpc.Metadata;

@@ -1,6 +1,8 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.spi.TransportProvider.Identity;
+import io.dynamo.transport.frames.FrameBatch;
+import io.dynamo.transport.frames.FrameBatchMarshaller;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.dynamo.transport.grpc.proto.PipeGrpc;
 import io.grpc.Metadata;

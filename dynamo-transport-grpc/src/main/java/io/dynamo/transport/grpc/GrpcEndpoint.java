@@ -206,6 +206,7 @@ final class GrpcEndpoint {
         if (settings.clients()) {
             updateHealth();
             services.addAll(clients.services());
+            builder.addService(clients.streams(access));
         }
         services.forEach(service ->
                 builder.addService(MalformedRequests.refusedBy(ServerInterceptors.intercept(service, access))));

@@ -1,6 +1,7 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.spi.Address;
+import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,12 +21,6 @@ import org.slf4j.event.Level;
  * <p>Thread: {@link #offer} is called by many threads. Everything else runs on the event loop of the peer's connection.
  */
 final class Peer {
-
-    /**
-     * With gRPC's five-byte header, a full batch fits exactly into one HTTP/2 frame, so the receiver need not
-     * reassemble it.
-     */
-    private static final int BATCH_BYTES_MAX = (16 << 10) - 5;
 
     private final Address address;
     private final EventLoop loop;
@@ -155,8 +150,7 @@ final class Peer {
         for (byte[] next = queue.peek(); next != null; next = queue.peek()) {
             if (batch == null) {
                 batch = new FrameBatch();
-            } else if (batch.encodedBytes() + FrameBatch.encodedBytes(next.length) > BATCH_BYTES_MAX
-                    || batch.frames().size() == FrameBatch.FRAMES_MAX) {
+            } else if (!batch.hasRoomFor(next)) {
                 break;
             }
             queue.poll();

@@ -1,6 +1,7 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.spi.Address;
+import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

@@ -157,7 +157,7 @@ class AdmissionTest {
         Deque<Runnable> loop = new ArrayDeque<>();
         AtomicInteger begun = new AtomicInteger();
         for (int i = 0; i < 100; i++) {
-            admission.offer(new AdmittedCall(admission, loop::add, GetRequest.getDefaultInstance(), 0) {
+            admission.offer(new AdmittedCall(admission, loop::add, GetRequest.getDefaultInstance(), 0, null) {
                 @Override
                 CompletionStage<?> serve() {
                     return CompletableFuture.completedFuture(begun.incrementAndGet());

@@ -25,6 +25,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.StorageException;
+import io.dynamo.transport.frames.FrameBatchMarshaller;
 import java.io.ByteArrayInputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

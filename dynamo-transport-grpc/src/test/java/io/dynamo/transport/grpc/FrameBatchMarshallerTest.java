@@ -3,6 +3,8 @@ package io.dynamo.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.transport.frames.FrameBatch;
+import io.dynamo.transport.frames.FrameBatchMarshaller;
 import io.dynamo.transport.grpc.proto.Batch;
 import io.grpc.Drainable;
 import java.io.ByteArrayInputStream;

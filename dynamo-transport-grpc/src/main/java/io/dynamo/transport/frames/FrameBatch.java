@@ -1,4 +1,4 @@
-package io.dynamo.transport.grpc;
+package io.dynamo.transport.frames;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +10,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread: filled by one thread, then passed on.
  */
-final class FrameBatch {
+public final class FrameBatch {
 
     /**
      * The maximum number of frames that a receiver accepts in one message. Without a limit, a small message of empty
      * frames could cause millions of calls.
      */
-    static final int FRAMES_MAX = 1_024;
+    public static final int FRAMES_MAX = 1_024;
+
+    /** The most bytes that a frame takes beside its content: the tag, and its length as a varint. */
+    public static final int HEADER_BYTES_MAX = 6;
+
+    /**
+     * With gRPC's five-byte header, a full batch fits exactly into one HTTP/2 frame, so the receiver need not
+     * reassemble it.
+     */
+    private static final int BYTES_MAX = (16 << 10) - 5;
 
     private final List<byte[]> frames = new ArrayList<>(4);
     private int encodedBytes;
@@ -30,22 +39,26 @@ final class FrameBatch {
     }
 
     /** Returns why the message could not be decoded, or null if it could. */
-    @Nullable
-    String problem() {
+    public @Nullable String problem() {
         return problem;
     }
 
-    void add(byte[] frame) {
+    /** Returns whether a frame should still go into this batch. An empty one takes any frame. */
+    public boolean hasRoomFor(byte[] frame) {
+        return frames.isEmpty() || frames.size() < FRAMES_MAX && encodedBytes + encodedBytes(frame.length) <= BYTES_MAX;
+    }
+
+    public void add(byte[] frame) {
         frames.add(frame);
         encodedBytes += encodedBytes(frame.length);
     }
 
-    List<byte[]> frames() {
+    public List<byte[]> frames() {
         return frames;
     }
 
     /** Returns the length of the encoded message. */
-    int encodedBytes() {
+    public int encodedBytes() {
         return encodedBytes;
     }
 

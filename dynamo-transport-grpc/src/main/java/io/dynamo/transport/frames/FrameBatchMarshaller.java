@@ -1,4 +1,4 @@
-package io.dynamo.transport.grpc;
+package io.dynamo.transport.frames;
 
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
@@ -16,16 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes {@code dynamo.internal.v1.Batch} by hand. Each frame is copied only once when it is sent and once
  * when it is received. Generated code would copy it twice each time.
  */
-final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
+public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
 
     /** Field 1, length-delimited. */
     private static final int TAG = 0x0A;
-    /** The tag, and a length as a varint. */
-    private static final int HEADER_BYTES_MAX = 6;
 
     private final int maxFrameBytes;
 
-    FrameBatchMarshaller(int maxFrameBytes) {
+    public FrameBatchMarshaller(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
@@ -98,7 +96,7 @@ final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBat
         @Override
         public int drainTo(OutputStream out) throws IOException {
             // gRPC does as much work for one byte as for many.
-            byte[] header = new byte[HEADER_BYTES_MAX];
+            byte[] header = new byte[FrameBatch.HEADER_BYTES_MAX];
             header[0] = TAG;
             for (byte[] frame : batch.frames()) {
                 int end = 1;

@@ -1,0 +1,103 @@
+package io.dynamo.client;
+
+import com.google.protobuf.MessageLite;
+import io.dynamo.client.proto.Call;
+import io.dynamo.client.proto.DeleteRequest;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.spi.Address;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one call to one node: on its {@link CallStream} if it is a get, put or delete, else as a unary call. Thread: any. */
+final class Calls {
+
+    /** Every node takes a message of this size. A larger one might end the stream, and with it the calls of others. */
+    private static final int STREAMED_BYTES_MAX = 256 << 10;
+
+    /** Learns how a call ends. Its methods do not block. */
+    interface Listener<A> extends StreamObserver<A> {
+        /** The request has left, so the node may serve it. */
+        void onSent();
+    }
+
+    private final Channels channels;
+    private final int replyBytesMax;
+
+    // Confined to the event loop.
+    private final Map<Address, CallStream> streams = new HashMap<>();
+
+    Calls(Channels channels, int replyBytesMax) {
+        this.channels = channels;
+        this.replyBytesMax = replyBytesMax;
+    }
+
+    /** Begins a call, and returns the action that cancels it. */
+    <Q, A> Runnable begin(
+            Address node, MethodDescriptor<Q, A> method, Q request, long timeoutNanos, Listener<A> listener) {
+        Call.Builder streamed = streamed((MessageLite) request);
+        if (streamed == null) {
+            return unary(node, method, request, timeoutNanos, listener);
+        }
+        CallStream.Pending call = new CallStream.Pending(streamed, System.nanoTime() + timeoutNanos, listener);
+        channels.loop().execute(() -> send(node, call));
+        return () -> channels.onLoop(call::cancel);
+    }
+
+    private static Call.@Nullable Builder streamed(MessageLite request) {
+        if (request.getSerializedSize() > STREAMED_BYTES_MAX) {
+            return null;
+        } else if (request instanceof GetRequest get) {
+            return Call.newBuilder().setGet(get);
+        } else if (request instanceof PutRequest put) {
+            return Call.newBuilder().setPut(put);
+        }
+        return request instanceof DeleteRequest delete ? Call.newBuilder().setDelete(delete) : null;
+    }
+
+    private void send(Address node, CallStream.Pending call) {
+        CallStream stream = streams.get(node);
+        if (stream != null) {
+            stream.add(call);
+            return;
+        }
+        try {
+            stream = new CallStream(channels, node, replyBytesMax, retired -> streams.remove(node, retired));
+        } catch (RuntimeException e) {
+            call.listener.onError(e);
+            return;
+        }
+        streams.put(node, stream);
+        stream.start(call);
+    }
+
+    private <Q, A> Runnable unary(
+            Address node, MethodDescriptor<Q, A> method, Q request, long timeoutNanos, Listener<A> listener) {
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                .withStreamTracerFactory(new ClientStreamTracer.Factory() {
+                    @Override
+                    public ClientStreamTracer newClientStreamTracer(
+                            ClientStreamTracer.StreamInfo info, Metadata headers) {
+                        return new ClientStreamTracer() {
+                            @Override
+                            public void outboundMessage(int number) {
+                                listener.onSent();
+                            }
+                        };
+                    }
+                });
+        ClientCall<Q, A> call = channels.to(node).newCall(method, options);
+        ClientCalls.asyncUnaryCall(call, request, listener);
+        return () -> call.cancel("another node has answered", null);
+    }
+}

@@ -1,0 +1,284 @@
+package io.dynamo.client.service;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.dynamo.client.mapping.CallProtocol;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.Call;
+import io.dynamo.client.proto.CallsGrpc;
+import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.Reply;
+import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.transport.frames.FrameBatch;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Serves the stream of one {@code DynamoClient} (ADR 0055). Each call in it goes the way of a unary call: through the check
+ * of rights to the service {@code KeyValue}. The stream reaches nothing else.
+ *
+ * <p>It reads on only while the client takes its replies, and while {@link Floods} has not paused it.
+ *
+ * <p>Thread: event loops.
+ */
+public final class CallsService extends ServerCall.Listener<FrameBatch> {
+
+    /** Checks the rights of a caller. */
+    @FunctionalInterface
+    public interface Guard {
+        /**
+         * Returns the request to serve.
+         *
+         * @throws SecurityException if the caller lacks a right
+         * @throws IllegalStateException if the node is not open yet
+         */
+        Message check(Attributes connection, String method, Message request);
+    }
+
+    private final ServerCall<FrameBatch, FrameBatch> stream;
+    private final Attributes connection;
+    private final KeyValueGrpc.AsyncService keyValue;
+    private final Guard guard;
+    private final Executor loop;
+    private final int replyBytesMax;
+    private final long startNanos = System.nanoTime();
+    private final Map<Long, Streamed<?>> running = new ConcurrentHashMap<>();
+    private final Runnable flush = this::flush;
+
+    // The least difference between the clocks of this node and the client: that of a call that was not delayed.
+    private long offsetNanos = Long.MAX_VALUE;
+
+    // Guarded by this, as is the stream.
+    private FrameBatch replies = new FrameBatch();
+    private boolean isFlushDue;
+    private boolean isReading;
+    private boolean isPaused;
+    private boolean isEnded;
+
+    private CallsService(
+            ServerCall<FrameBatch, FrameBatch> stream,
+            Metadata headers,
+            KeyValueGrpc.AsyncService keyValue,
+            Guard guard,
+            Executor loop) {
+        this.stream = stream;
+        this.connection = stream.getAttributes();
+        this.keyValue = keyValue;
+        this.guard = guard;
+        this.loop = loop;
+        this.replyBytesMax = Objects.requireNonNullElse(
+                Ints.tryParse(Objects.requireNonNullElse(headers.get(CallProtocol.MAX_REPLY), "")), Integer.MAX_VALUE);
+    }
+
+    /** Returns the service; {@code loop} sends the replies. */
+    public static ServerServiceDefinition of(KeyValueGrpc.AsyncService keyValue, Guard guard, Executor loop) {
+        ServiceDescriptor service = ServiceDescriptor.newBuilder(CallsGrpc.SERVICE_NAME)
+                .addMethod(CallProtocol.EXCHANGE)
+                .setSchemaDescriptor(CallsGrpc.getServiceDescriptor().getSchemaDescriptor())
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(
+                        CallProtocol.EXCHANGE,
+                        (stream, headers) -> new CallsService(stream, headers, keyValue, guard, loop).accept())
+                .build();
+    }
+
+    private CallsService accept() {
+        try {
+            guard.check(connection, CallProtocol.EXCHANGE.getFullMethodName(), Call.getDefaultInstance());
+        } catch (SecurityException | IllegalStateException e) {
+            end(ErrorMapper.ofRead(e));
+            return this;
+        }
+        stream.sendHeaders(new Metadata());
+        return this;
+    }
+
+    @Override
+    public void onMessage(FrameBatch calls) {
+        long nowNanos = System.nanoTime();
+        try {
+            if (calls.problem() != null) {
+                throw new InvalidProtocolBufferException(calls.problem());
+            }
+            for (byte[] frame : calls.frames()) {
+                take(Call.parseFrom(frame), nowNanos);
+            }
+        } catch (InvalidProtocolBufferException e) {
+            end(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+        }
+        synchronized (this) {
+            isReading = false;
+        }
+        readOn();
+    }
+
+    private void take(Call call, long nowNanos) {
+        switch (call.getRequestCase()) {
+            case GET -> serve(call, nowNanos, KeyValueGrpc.getGetMethod(), call.getGet(), keyValue::get);
+            case PUT -> serve(call, nowNanos, KeyValueGrpc.getPutMethod(), call.getPut(), keyValue::put);
+            case DELETE -> serve(call, nowNanos, KeyValueGrpc.getDeleteMethod(), call.getDelete(), keyValue::delete);
+            case CANCEL -> running.remove(call.getId());
+            case REQUEST_NOT_SET -> reply(failure(call.getId(), Status.UNIMPLEMENTED.asRuntimeException()));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the guard returns a message of the same class
+    private <Q extends Message, A> void serve(
+            Call call, long nowNanos, MethodDescriptor<Q, A> method, Q request, BiConsumer<Q, StreamObserver<A>> to) {
+        long sinceNanos = nowNanos - startNanos - TimeUnit.MICROSECONDS.toNanos(call.getSentMicros());
+        offsetNanos = Math.min(offsetNanos, sinceNanos);
+        long leftNanos = TimeUnit.MICROSECONDS.toNanos(call.getTimeoutMicros()) - (sinceNanos - offsetNanos);
+        Streamed<A> streamed = new Streamed<>(call.getId(), leftNanos);
+        running.put(call.getId(), streamed);
+        Q allowed;
+        try {
+            allowed = (Q) guard.check(connection, method.getFullMethodName(), request);
+        } catch (SecurityException | IllegalStateException e) {
+            streamed.onError(ErrorMapper.ofRead(e));
+            return;
+        }
+        to.accept(allowed, streamed);
+    }
+
+    /** One call of the stream. */
+    final class Streamed<A> implements StreamObserver<A> {
+        private final Long id;
+
+        /** How much longer the client waited when the call was read. */
+        final long leftNanos;
+
+        private Streamed(long id, long leftNanos) {
+            this.id = id;
+            this.leftNanos = leftNanos;
+        }
+
+        CallsService stream() {
+            return CallsService.this;
+        }
+
+        boolean isCancelled() {
+            return !running.containsKey(id);
+        }
+
+        @Override
+        public void onNext(A response) {
+            Reply.Builder reply = Reply.newBuilder().setId(id);
+            answer((response instanceof GetResponse get ? reply.setGet(get) : reply.setWrite((WriteResponse) response))
+                    .build());
+        }
+
+        @Override
+        public void onError(Throwable thrown) {
+            answer(failure(id, thrown));
+        }
+
+        @Override
+        public void onCompleted() {}
+
+        private void answer(Reply reply) {
+            if (running.remove(id) != null) {
+                reply(reply.getSerializedSize() <= replyBytesMax ? reply : tooLarge(reply));
+            }
+        }
+    }
+
+    private static Reply tooLarge(Reply reply) {
+        return failure(
+                reply.getId(),
+                Status.RESOURCE_EXHAUSTED
+                        .withDescription(
+                                "an answer of " + reply.getSerializedSize() + " bytes exceeds client.max-response")
+                        .asRuntimeException());
+    }
+
+    private static Reply failure(long id, Throwable thrown) {
+        return Reply.newBuilder()
+                .setId(id)
+                .setFailure(ErrorMapper.toProto(thrown))
+                .build();
+    }
+
+    private synchronized void reply(Reply reply) {
+        byte[] frame = reply.toByteArray();
+        if (!replies.hasRoomFor(frame)) {
+            send();
+        }
+        replies.add(frame);
+        // The answers that the event loop has yet to see come first, and leave in the same message.
+        if (!isFlushDue) {
+            isFlushDue = true;
+            loop.execute(flush);
+        }
+    }
+
+    private synchronized void flush() {
+        isFlushDue = false;
+        send();
+    }
+
+    private synchronized void send() {
+        FrameBatch full = replies;
+        replies = new FrameBatch();
+        if (!isEnded) {
+            stream.sendMessage(full);
+        }
+    }
+
+    /** Stops reading, or reads on. Does not block. */
+    void setPaused(boolean paused) {
+        synchronized (this) {
+            isPaused = paused;
+        }
+        loop.execute(this::readOn);
+    }
+
+    private void readOn() {
+        synchronized (this) {
+            if (isReading || isPaused || isEnded || !stream.isReady()) {
+                return;
+            }
+            isReading = true;
+        }
+        // Outside the lock, since this may deliver the next message at once.
+        stream.request(1);
+    }
+
+    @Override
+    public void onReady() {
+        readOn();
+    }
+
+    @Override
+    public void onHalfClose() {
+        end(Status.OK.asRuntimeException());
+    }
+
+    @Override
+    public synchronized void onCancel() {
+        isEnded = true;
+        running.clear();
+    }
+
+    private synchronized void end(StatusRuntimeException why) {
+        if (!isEnded) {
+            onCancel();
+            stream.close(why.getStatus(), Objects.requireNonNullElseGet(why.getTrailers(), Metadata::new));
+        }
+    }
+}
