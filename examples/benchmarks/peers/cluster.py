@@ -53,7 +53,8 @@ def own_library():
 
 def java_command(peer, library):
     class_path = compiled(peer.store)
-    options = ["-Djava.net.preferIPv4Stack=true", *peer.options.split()]
+    # A compiler thread that ended would take its CPU time with it, and spoil the compilers' share.
+    options = ["-XX:-UseDynamicNumberOfCompilerThreads", "-Djava.net.preferIPv4Stack=true", *peer.options.split()]
     if peer.store == "Dynamo":
         class_path += f":{library or own_library()}"
     else:
