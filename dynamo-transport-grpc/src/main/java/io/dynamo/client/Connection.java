@@ -91,6 +91,12 @@ final class Connection {
         return address == null ? askAny(operation, ringOf) : ask(operation, List.of(address), false, ringOf);
     }
 
+    /** Sends a get to the owners of a key, one after another, and then to the other nodes. */
+    <Q, A> CompletableFuture<A> read(
+            FailoverCall.Operation<Q, A> operation, String store, String key, ToLongFunction<A> ringOf) {
+        return ask(operation, settings.followsRing() ? ring.nodesToRead(store, key) : ring.anyNodes(), false, ringOf);
+    }
+
     /** Sends a request to any node. */
     <Q, A> CompletableFuture<A> askAny(FailoverCall.Operation<Q, A> operation, ToLongFunction<A> ringOf) {
         return ask(operation, ring.anyNodes(), false, ringOf);

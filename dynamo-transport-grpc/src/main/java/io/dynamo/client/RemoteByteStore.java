@@ -88,7 +88,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
                 null,
                 Duration.ofNanos(leftNanos),
                 !request.getComplete());
-        return connection.ask(get, key, false, GetResponse::getRing);
+        return connection.read(get, store, key, GetResponse::getRing);
     }
 
     @Override

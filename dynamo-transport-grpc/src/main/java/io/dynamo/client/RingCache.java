@@ -5,6 +5,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.proto.StoreSettings;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,11 +19,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,11 +45,17 @@ final class RingCache {
      */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Clients on one machine share its clock, but must not share their turns. */
+    private final long firstTurn = ThreadLocalRandom.current().nextInt();
+
     private final ClientSettings settings;
     private final Channels channels;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile @Nullable Ring ring;
     private volatile RingResponse stores = RingResponse.getDefaultInstance();
+    private volatile Map<String, Integer> replicas = Map.of();
     private final ClusterClock clock = new ClusterClock();
     private volatile long askedNanos;
     private volatile long askedTimeNanos = System.nanoTime() - PAUSE_NANOS;
@@ -220,6 +230,8 @@ final class RingCache {
         }
         clock.heard(from.toString(), response.getNowMillis(), System.currentTimeMillis());
         stores = response;
+        replicas = response.getStoresList().stream()
+                .collect(Collectors.toMap(StoreSettings::getName, StoreSettings::getN));
         Ring known = ring;
         if (known == null || known.digest() != response.getDigest()) {
             Ring fresh = Ring.of(response);
@@ -256,6 +268,28 @@ final class RingCache {
     /** Returns the preference list of a key, with unreachable nodes last. */
     List<Address> nodesFor(String key) {
         return reachableFirst(known().preferenceList(key));
+    }
+
+    /**
+     * Returns the preference list of a key for a get, which any owner can coordinate (Dynamo §6.4). The owners take turns at
+     * coming first, in the same order for all keys, so that concurrent gets share their messages.
+     */
+    List<Address> nodesToRead(String store, String key) {
+        List<Address> nodes = new ArrayList<>(known().preferenceList(key));
+        long turn = firstTurn + System.nanoTime() / TURN_NANOS;
+        int owners = Math.min(
+                nodes.size(),
+                replicas.getOrDefault(store, stores.getStoreDefaults().getN()));
+        for (int i = 1; i < owners; i++) {
+            if (rank(nodes.get(i), turn) < rank(nodes.get(0), turn)) {
+                Collections.swap(nodes, 0, i);
+            }
+        }
+        return reachableFirst(nodes);
+    }
+
+    private static long rank(Address node, long turn) {
+        return new SplittableRandom(turn << Integer.SIZE ^ node.hashCode()).nextLong();
     }
 
     /** Returns all nodes in random order, with unreachable ones last. */

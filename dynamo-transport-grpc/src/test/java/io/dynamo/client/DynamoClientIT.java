@@ -2,6 +2,7 @@ package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.ClusterStatus;
@@ -22,11 +23,13 @@ import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.LocateRequest;
+import io.dynamo.spi.Address;
 import io.dynamo.testkit.contract.NullArguments;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +154,21 @@ class DynamoClientIT {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void gets_goToEachOwnerInTurn_andToNoOtherNode() {
+        List<Address> owners = client.ring().nodesFor("turns").subList(0, 3);
+        Set<Address> asked = new HashSet<>();
+
+        await().pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> {
+                    asked.add(client.ring().nodesToRead("any", "turns").get(0));
+                    return asked.containsAll(owners);
+                });
+
+        assertThat(asked).hasSize(3);
     }
 
     @Test

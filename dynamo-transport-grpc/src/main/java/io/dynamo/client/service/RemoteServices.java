@@ -35,12 +35,13 @@ public final class RemoteServices {
     /**
      * Creates the services. They refuse every call until {@link #open}.
      *
-     * @param loop the event loops that read the clients' calls
+     * @param timer the event loops that read the clients' calls
+     * @param loop has them run a task
      * @param setPaused stops or resumes new calls on the connection from an address; must not block
      */
-    public RemoteServices(ScheduledExecutorService loop, BiConsumer<Object, Boolean> setPaused) {
+    public RemoteServices(ScheduledExecutorService timer, Executor loop, BiConsumer<Object, Boolean> setPaused) {
         Executor later = task -> {
-            var unused = loop.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = timer.schedule(task, REFUSAL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         };
         this.admission = new Admission(
                 System::nanoTime,

@@ -15,13 +15,16 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.AbstractEventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the threads on which a node sends and receives everything. Members and clients have separate ones, so that the
@@ -34,6 +37,7 @@ final class EventLoops {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup members;
     private final EventLoopGroup clients;
+    private final List<EventExecutor> all = new ArrayList<>();
     private final UnaryOperator<Channel> watch;
     private final CallLimits callLimits = new CallLimits();
 
@@ -54,6 +58,8 @@ final class EventLoops {
                                 : super.register(watch.apply(connection));
                     }
                 };
+        members.forEach(all::add);
+        clients.forEach(all::add);
     }
 
     /** Makes a server listen on these threads. */
@@ -75,6 +81,25 @@ final class EventLoops {
         return clients;
     }
 
+    /**
+     * Has an event loop run a task. If the caller is another loop, it wakes this one only at the end of its own turn.
+     * Otherwise the calls of one incoming message would be passed on one by one.
+     */
+    void execute(EventLoop loop, Runnable task) {
+        EventExecutor current = current();
+        if (current == null || current == loop) {
+            loop.execute(task);
+        } else {
+            ((AbstractEventExecutor) loop).lazyExecute(task);
+            current.execute(() -> loop.execute(() -> {}));
+        }
+    }
+
+    /** Has an event loop of the clients run a task, as {@link #execute} does. */
+    void answer(Runnable task) {
+        execute(clients.next(), task);
+    }
+
     CallLimits callLimits() {
         return callLimits;
     }
@@ -88,16 +113,16 @@ final class EventLoops {
 
     /** Returns whether the caller runs on one of these threads. */
     boolean isCurrent() {
-        return isCurrent(members) || isCurrent(clients);
+        return current() != null;
     }
 
-    private static boolean isCurrent(EventLoopGroup group) {
-        for (EventExecutor loop : group) {
+    private @Nullable EventExecutor current() {
+        for (EventExecutor loop : all) {
             if (loop.inEventLoop()) {
-                return true;
+                return loop;
             }
         }
-        return false;
+        return null;
     }
 
     /**

@@ -92,7 +92,7 @@ final class GrpcEndpoint {
         credentials = new Credentials(settings.tls(), log, callers);
         frameStreamService = FrameStreamService.carrying(settings.queueBytesMax());
         loops = new EventLoops(identity.node(), settings.ioThreads(), credentials::watch);
-        clients = new RemoteServices(loops.clients(), loops.callLimits()::setPaused);
+        clients = new RemoteServices(loops.clients(), loops::answer, loops.callLimits()::setPaused);
         slow = slowThread(identity.node());
         frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
         seedNames = new SeedNames(slow, InetAddress::getAllByName);
@@ -144,8 +144,7 @@ final class GrpcEndpoint {
         if (known != null) {
             return known;
         }
-        Peer peer =
-                peers.computeIfAbsent(to, address -> new Peer(address, loops.next(), dialer, frameStreamService, log));
+        Peer peer = peers.computeIfAbsent(to, address -> new Peer(address, loops, dialer, frameStreamService, log));
         if (closed) {
             peer.close();
         }

@@ -23,6 +23,7 @@ import org.slf4j.event.Level;
 final class Peer {
 
     private final Address address;
+    private final EventLoops loops;
     private final EventLoop loop;
     private final Dialer dialer;
     private final FrameStreamService frameStreamService;
@@ -39,9 +40,10 @@ final class Peer {
     private @Nullable PeerStream stream;
     private int failures;
 
-    Peer(Address address, EventLoop loop, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
+    Peer(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
         this.address = address;
-        this.loop = loop;
+        this.loops = loops;
+        this.loop = loops.next();
         this.dialer = dialer;
         this.frameStreamService = frameStreamService;
         this.log = log;
@@ -100,7 +102,7 @@ final class Peer {
 
     private boolean execute(Runnable task) {
         try {
-            loop.execute(task);
+            loops.execute(loop, task);
             return true;
         } catch (RejectedExecutionException e) {
             return false; // closed

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests what the service does without JSON; the module dynamo-json tests the rest. */
 class DocumentsServiceTest {
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
-    private final RemoteServices services = new RemoteServices(loop, (connection, isPaused) -> {});
+    private final RemoteServices services = new RemoteServices(loop, loop, (connection, isPaused) -> {});
     private final List<Status> failures = new CopyOnWriteArrayList<>();
 
     @AfterEach
