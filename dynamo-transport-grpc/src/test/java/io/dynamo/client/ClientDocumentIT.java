@@ -64,7 +64,7 @@ class ClientDocumentIT {
         while (row.find()) {
             rows.add(row.group(1));
         }
-        assertThat(rows).hasSize(10).containsExactlyInAnyOrderElementsOf(settings);
+        assertThat(rows).isNotEmpty().containsExactlyInAnyOrderElementsOf(settings);
     }
 
     private static String between(String text, String start, String end) {
