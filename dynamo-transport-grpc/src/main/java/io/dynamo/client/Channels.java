@@ -53,6 +53,9 @@ final class Channels {
     /** Nodes that did not answer, with the time until which they are asked last. */
     private final ConcurrentHashMap<Address, Long> suspects = new ConcurrentHashMap<>();
 
+    /** When each node last served a call. */
+    private final ConcurrentHashMap<Address, Long> answeredNanos = new ConcurrentHashMap<>();
+
     /** Channels that are connecting, with the time when that was noticed. */
     private final ConcurrentHashMap<ManagedChannel, Long> connecting = new ConcurrentHashMap<>();
 
@@ -151,11 +154,18 @@ final class Channels {
         suspects.put(node, System.nanoTime() + SUSPECT_NANOS);
     }
 
-    /** Removes the mark of a node that has answered. */
+    /** Records that a node has served a call, and removes its mark. */
     void answered(Address node) {
+        answeredNanos.put(node, System.nanoTime());
         if (!suspects.isEmpty()) {
             suspects.remove(node);
         }
+    }
+
+    /** Returns whether a node has served any call of this client lately. */
+    boolean hasAnsweredWithin(Address node, long nanos) {
+        Long last = answeredNanos.get(node);
+        return last != null && System.nanoTime() - last < nanos;
     }
 
     /**
@@ -185,6 +195,7 @@ final class Channels {
             }
         });
         suspects.keySet().retainAll(nodes);
+        answeredNanos.keySet().retainAll(nodes);
     }
 
     /**

@@ -23,7 +23,7 @@ import java.util.Objects;
  * Connects an application without a node of its own to a cluster, over gRPC. It offers the same stores as an embedded
  * node. It knows the ring and sends each request directly to a replica of the key (Dynamo §6.4).
  *
- * <p>If a node fails, or does not answer within a quarter of the timeout, the client asks the next one. This does not
+ * <p>If a node fails, or serves no call for a quarter of the timeout, the client asks the next one. This does not
  * apply a write twice, as long as the coordinators that have it are reachable.
  *
  * <p>Thread: every method may be called by any thread. The application's code runs on its own thread in blocking calls, and on

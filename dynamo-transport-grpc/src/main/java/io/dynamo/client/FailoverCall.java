@@ -24,8 +24,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request of a client to a node, and to the next one if that node fails or does not answer within a quarter
- * of the timeout. If a write may have reached a node, the next one gets it as a retry, so that it is not applied twice.
+ * Sends one request of a client to a node, and to the next one if that node fails or is silent for a quarter of the
+ * timeout. If a write may have reached a node, the next one gets it as a retry, so that it is not applied twice.
+ *
+ * <p>The request keeps waiting at a node that serves other calls, or if all the other nodes are silent too. Sending it to
+ * them would multiply an overload (ADR 0042).
  *
  * <p>Once the outcome of a write is unknown it stays unknown, even if a later node refuses the write.
  *
@@ -106,12 +109,11 @@ final class FailoverCall<Q, A> {
         }
     }
 
-    private void arm() {
+    private synchronized void arm() {
         disarm();
-        if (operation.isHedged() && next < nodes.size()) {
-            long delay = operation.timeout().toNanos() / HEDGE_PARTS;
+        if (operation.isHedged() && next < nodes.size() && !result.isDone()) {
             try {
-                hedgeTimer = channels.loop().schedule(this::onSilence, delay, TimeUnit.NANOSECONDS);
+                hedgeTimer = channels.loop().schedule(this::onOverdue, hedgeNanos(), TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The client is closing, which ends the attempt.
                 hedgeTimer = null;
@@ -126,14 +128,30 @@ final class FailoverCall<Q, A> {
         }
     }
 
-    private void onSilence() {
-        synchronized (this) {
-            for (Try attempt : open) {
-                channels.suspect(attempt.node);
-                mayHaveArrived |= attempt.wasSent;
-            }
+    private long hedgeNanos() {
+        return operation.timeout().toNanos() / HEDGE_PARTS;
+    }
+
+    private void onOverdue() {
+        if (isNextWorthAsking()) {
+            tryNext();
+        } else {
+            arm();
         }
-        tryNext();
+    }
+
+    private synchronized boolean isNextWorthAsking() {
+        if (open.stream().anyMatch(attempt -> channels.hasAnsweredWithin(attempt.node, hedgeNanos()))) {
+            return false;
+        }
+        for (Try attempt : open) {
+            channels.suspect(attempt.node);
+        }
+        if (nodes.subList(next, nodes.size()).stream().allMatch(channels::isDown)) {
+            return false;
+        }
+        mayHaveArrived |= open.stream().anyMatch(attempt -> attempt.wasSent);
+        return true;
     }
 
     private long leftNanos() {

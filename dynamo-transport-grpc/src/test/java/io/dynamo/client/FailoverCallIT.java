@@ -93,6 +93,40 @@ class FailoverCallIT {
     }
 
     @Test
+    @Tag("deep")
+    void busyNode_thatServesOtherCalls_keepsTheWrite_untilItFallsSilent() {
+        Store<String> store = store();
+        ScriptedNode busy = nodes.get(0);
+        busy.answerOnce(Answer.SILENCE);
+        CompletableFuture<?> waiting = store.async()
+                .put("waits", "v", Context.none(), Option.timeout(Duration.ofSeconds(4)))
+                .toCompletableFuture();
+        await().until(() -> busy.asked() == 1);
+
+        await().during(Duration.ofMillis(1_300)).until(() -> {
+            store.put("other", "v", Context.none());
+            return nodes.get(1).asked() == 0;
+        });
+
+        waiting.join();
+        assertThat(nodes.get(1).puts()).extracting("key").containsExactly("waits");
+    }
+
+    @Test
+    void silentNode_keepsTheWrite_whileTheOthersAreSilentToo() {
+        Store<String> store = store();
+        nodes.forEach(node -> node.answer(Answer.SILENCE));
+        var unused = store.async().put("first", "v", Context.none(), SOON);
+        await().pollInterval(Duration.ofMillis(5)).until(() -> nodes.get(2).asked() == 1);
+
+        assertThatThrownBy(() -> store.put("second", "v", Context.none(), Option.timeout(Duration.ofMillis(300))))
+                .isInstanceOf(UnavailableException.class);
+
+        assertThat(nodes.get(0).puts()).extracting("key").doesNotContain("second");
+        assertThat(nodes.get(1).puts()).extracting("key").doesNotContain("second");
+    }
+
+    @Test
     void opening_thatNoNodeAnswers_succeedsWithAWarning() {
         nodes.forEach(ScriptedNode::close);
         try (CapturedLog log = new CapturedLog("io.dynamo.client")) {
