@@ -1,12 +1,20 @@
 package io.dynamo.examples.benchmarks;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.MemberStatus;
 import io.dynamo.api.NodeEvent;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.Reconciler;
+import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteResponse;
@@ -32,24 +40,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the goodput of three nodes under ten times the load that they can serve. The nodes run in a second process,
- * with gRPC and RocksDB. The clients are plain gRPC stubs that never slow down, whatever the nodes answer.
+ * with gRPC and RocksDB. The callers never slow down, whatever the nodes answer.
+ *
+ * <p>The last write wins in the store. Siblings would pile up, and make each phase slower than the one before.
  */
 public final class Overload {
 
+    private static final String STORE = "load";
     private static final int NODES = 3;
     private static final int CONNECTIONS = 24;
     private static final int OPEN_CALLS_MAX = 24_000;
@@ -60,43 +72,50 @@ public final class Overload {
     private static final int PEAK_SECONDS = 5;
     private static final int RECOVERY_SECONDS = 5;
 
-    // Calls are made on the thread that sends them. Another thread would outrun it, and they would expire unsent.
+    private enum End {
+        SUCCEEDED,
+        REFUSED,
+        FAILED
+    }
+
+    /** Puts a value through one of its connections. */
+    private interface Callers extends AutoCloseable {
+        void put(int connection, String key, Consumer<End> ended);
+
+        @Override
+        void close();
+    }
+
+    // Stubs are called on the thread that sends their calls. Another would outrun it, and they would expire unsent.
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("clients", true), NioIoHandler.newFactory());
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private final Map<Status.Code, AtomicLong> ends = new EnumMap<>(Status.Code.class);
+    private final Map<End, Long> ends = new ConcurrentHashMap<>();
     private final AtomicInteger open = new AtomicInteger();
-    private final ByteString value;
+    private final Callers callers;
     private long sent;
 
-    private Overload(int firstPort, int valueBytes) {
-        byte[] bytes = new byte[valueBytes];
-        ThreadLocalRandom.current().nextBytes(bytes);
-        value = ByteString.copyFrom(bytes);
-        Arrays.stream(Status.Code.values()).forEach(code -> ends.put(code, new AtomicLong()));
-        for (int i = 0; i < CONNECTIONS; i++) {
-            channels.add(NettyChannelBuilder.forAddress(
-                            "127.0.0.1", firstPort + i % NODES, InsecureChannelCredentials.create())
-                    .eventLoopGroup(loop)
-                    .channelType(NioSocketChannel.class)
-                    .directExecutor()
-                    .disableRetry()
-                    .build());
-        }
+    private Overload(boolean usesStubs, int firstPort, int valueBytes) {
+        byte[] value = new byte[valueBytes];
+        ThreadLocalRandom.current().nextBytes(value);
+        callers = usesStubs ? new Stubs(loop, firstPort, value) : new Clients(firstPort, value);
     }
 
     /**
      * Prints a CSV line for each second, and a summary.
      *
-     * @param args the seconds of overload (30), the bytes of a value (1024), and a command that starts the process of
-     *     the nodes, such as {@code taskset -c 0}
+     * @param args the callers ({@code stubs} of gRPC, or {@code clients}), the seconds of overload (30), the bytes of a
+     *     value (1024), and a command that starts the process of the nodes, such as {@code taskset -c 0}
      * @throws Exception if the nodes cannot be started
      */
     public static void main(String[] args) throws Exception {
-        int seconds = args.length > 0 ? Integer.parseInt(args[0]) : 30;
-        int valueBytes = args.length > 1 ? Integer.parseInt(args[1]) : 1_024;
+        String kind = args.length > 0 ? args[0] : "stubs";
+        if (!List.of("stubs", "clients").contains(kind)) {
+            throw new IllegalArgumentException("callers = " + kind + "; allowed: stubs or clients");
+        }
+        int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 30;
+        int valueBytes = args.length > 2 ? Integer.parseInt(args[2]) : 1_024;
         int port = FreePorts.inARow(NODES);
-        List<String> command = new ArrayList<>(Arrays.stream(args).skip(2).toList());
+        List<String> command = new ArrayList<>(Arrays.stream(args).skip(3).toList());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Nodes.class.getName(), "" + port));
@@ -104,7 +123,7 @@ public final class Overload {
                 new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
         try (BufferedReader said = nodes.inputReader(StandardCharsets.UTF_8)) {
             var unused = said.lines().filter("ready"::equals).findFirst().orElseThrow();
-            new Overload(port, valueBytes).measure(seconds);
+            new Overload(kind.equals("stubs"), port, valueBytes).measure(seconds);
             nodes.getOutputStream().close();
             said.lines().forEach(System.out::println);
         } finally {
@@ -128,7 +147,7 @@ public final class Overload {
                 after,
                 goodput,
                 100 * goodput / Math.max(before, after));
-        channels.forEach(ManagedChannel::shutdownNow);
+        callers.close();
     }
 
     /** Sends at a rate, as far as the limit of open calls allows, and returns the successful puts a second. */
@@ -144,45 +163,120 @@ public final class Overload {
                         .syncUninterruptibly();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
             }
-            long succeeded = take(Status.Code.OK);
-            long refused = take(Status.Code.RESOURCE_EXHAUSTED);
-            long failed = ends.keySet().stream()
-                    .filter(code -> code != Status.Code.OK && code != Status.Code.RESOURCE_EXHAUSTED)
-                    .mapToLong(this::take)
-                    .sum();
+            long succeeded = take(End.SUCCEEDED);
+            long refused = take(End.REFUSED);
+            long failed = take(End.FAILED);
             System.out.println(phase + "," + (sent - sentBefore) + "," + succeeded + "," + refused + "," + failed);
             total += succeeded;
         }
         return (double) total / seconds;
     }
 
-    private long take(Status.Code code) {
-        return Objects.requireNonNull(ends.get(code)).getAndSet(0);
+    private long take(End end) {
+        return Objects.requireNonNullElse(ends.remove(end), 0L);
     }
 
     private void put() {
-        ClientCall<PutRequest, WriteResponse> call = channels.get((int) (sent++ % CONNECTIONS))
-                .newCall(
-                        KeyValueGrpc.getPutMethod(),
-                        CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
         open.incrementAndGet();
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        Objects.requireNonNull(ends.get(status.getCode())).incrementAndGet();
-                        open.decrementAndGet();
-                    }
-                },
-                new Metadata());
-        call.request(1);
-        call.sendMessage(PutRequest.newBuilder()
-                .setStore("load")
-                .setKey("key" + ThreadLocalRandom.current().nextInt(KEYS))
-                .setValue(value)
-                .setSeen(Seen.newBuilder().setBlind(true))
-                .build());
-        call.halfClose();
+        callers.put(
+                (int) (sent++ % CONNECTIONS),
+                "key" + ThreadLocalRandom.current().nextInt(KEYS),
+                end -> {
+                    ends.merge(end, 1L, Long::sum);
+                    open.decrementAndGet();
+                });
+    }
+
+    /** Unary calls, as other languages make them. Each connection leads to one node. */
+    private static final class Stubs implements Callers {
+        private final List<ManagedChannel> channels = new ArrayList<>();
+        private final ByteString value;
+
+        Stubs(EventLoopGroup loop, int firstPort, byte[] value) {
+            this.value = ByteString.copyFrom(value);
+            for (int i = 0; i < CONNECTIONS; i++) {
+                channels.add(NettyChannelBuilder.forAddress(
+                                "127.0.0.1", firstPort + i % NODES, InsecureChannelCredentials.create())
+                        .eventLoopGroup(loop)
+                        .channelType(NioSocketChannel.class)
+                        .directExecutor()
+                        .disableRetry()
+                        .build());
+            }
+        }
+
+        @Override
+        public void put(int connection, String key, Consumer<End> ended) {
+            ClientCall<PutRequest, WriteResponse> call = channels.get(connection)
+                    .newCall(
+                            KeyValueGrpc.getPutMethod(),
+                            CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ended.accept(
+                                    switch (status.getCode()) {
+                                        case OK -> End.SUCCEEDED;
+                                        case RESOURCE_EXHAUSTED -> End.REFUSED;
+                                        default -> End.FAILED;
+                                    });
+                        }
+                    },
+                    new Metadata());
+            call.request(1);
+            call.sendMessage(PutRequest.newBuilder()
+                    .setStore(STORE)
+                    .setMode(Mode.MODE_LWW)
+                    .setKey(key)
+                    .setValue(value)
+                    .setSeen(Seen.newBuilder().setBlind(true))
+                    .build());
+            call.halfClose();
+        }
+
+        @Override
+        public void close() {
+            channels.forEach(ManagedChannel::shutdownNow);
+        }
+    }
+
+    /** Asynchronous puts of {@link DynamoClient}s with default settings. Each has a stream to every node. */
+    private static final class Clients implements Callers {
+        private final List<DynamoClient> clients = new ArrayList<>();
+        private final List<AsyncStore<byte[]>> stores = new ArrayList<>();
+        private final byte[] value;
+
+        Clients(int firstPort, byte[] value) {
+            this.value = value;
+            for (int i = 0; i < CONNECTIONS; i++) {
+                DynamoClient client = DynamoClient.connect("127.0.0.1:" + firstPort);
+                clients.add(client);
+                stores.add(client.store(STORE, Codec.bytes(), Reconciler.lastWriteWins())
+                        .async());
+            }
+        }
+
+        @Override
+        public void put(int connection, String key, Consumer<End> ended) {
+            var unused = stores.get(connection)
+                    .put(key, value, Context.none())
+                    .whenComplete((done, failure) -> ended.accept(endOf(failure)));
+        }
+
+        private static End endOf(@Nullable Throwable failure) {
+            if (failure == null) {
+                return End.SUCCEEDED;
+            }
+            boolean isRefused =
+                    failure instanceof OverloadedException refusal && refusal.outcome() == Outcome.NOT_APPLIED;
+            return isRefused ? End.REFUSED : End.FAILED;
+        }
+
+        @Override
+        public void close() {
+            clients.forEach(DynamoClient::close);
+        }
     }
 
     /** The process of the nodes. */
