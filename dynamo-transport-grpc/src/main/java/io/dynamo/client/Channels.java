@@ -162,10 +162,10 @@ final class Channels {
         }
     }
 
-    /** Returns whether a node has served any call of this client lately. */
-    boolean hasAnsweredWithin(Address node, long nanos) {
+    /** Returns how long a node has served no call of this client. */
+    long silentNanos(Address node) {
         Long last = answeredNanos.get(node);
-        return last != null && System.nanoTime() - last < nanos;
+        return last == null ? Long.MAX_VALUE : System.nanoTime() - last;
     }
 
     /**

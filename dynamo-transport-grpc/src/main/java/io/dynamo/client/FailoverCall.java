@@ -100,7 +100,7 @@ final class FailoverCall<Q, A> {
             attempt = new Try(nodes.get(next++));
             open.add(attempt);
             request = operation.request().apply(mayHaveArrived);
-            arm();
+            arm(hedgeNanos());
         }
         try {
             attempt.begin(request);
@@ -109,11 +109,11 @@ final class FailoverCall<Q, A> {
         }
     }
 
-    private synchronized void arm() {
+    private void arm(long delayNanos) {
         disarm();
         if (operation.isHedged() && next < nodes.size() && !result.isDone()) {
             try {
-                hedgeTimer = channels.loop().schedule(this::onOverdue, hedgeNanos(), TimeUnit.NANOSECONDS);
+                hedgeTimer = channels.loop().schedule(this::onOverdue, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The client is closing, which ends the attempt.
                 hedgeTimer = null;
@@ -133,25 +133,22 @@ final class FailoverCall<Q, A> {
     }
 
     private void onOverdue() {
-        if (isNextWorthAsking()) {
-            tryNext();
-        } else {
-            arm();
+        synchronized (this) {
+            for (Try attempt : open) {
+                long silentNanos = channels.silentNanos(attempt.node);
+                if (silentNanos < hedgeNanos()) {
+                    arm(hedgeNanos() - silentNanos);
+                    return;
+                }
+                channels.suspect(attempt.node);
+            }
+            if (nodes.subList(next, nodes.size()).stream().allMatch(channels::isDown)) {
+                arm(hedgeNanos());
+                return;
+            }
+            mayHaveArrived |= open.stream().anyMatch(attempt -> attempt.wasSent);
         }
-    }
-
-    private synchronized boolean isNextWorthAsking() {
-        if (open.stream().anyMatch(attempt -> channels.hasAnsweredWithin(attempt.node, hedgeNanos()))) {
-            return false;
-        }
-        for (Try attempt : open) {
-            channels.suspect(attempt.node);
-        }
-        if (nodes.subList(next, nodes.size()).stream().allMatch(channels::isDown)) {
-            return false;
-        }
-        mayHaveArrived |= open.stream().anyMatch(attempt -> attempt.wasSent);
-        return true;
+        tryNext();
     }
 
     private long leftNanos() {
