@@ -9,6 +9,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -155,14 +156,22 @@ final class DynamoCommand extends ChangeCommands {
             try {
                 return end.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException e) {
-                Membership now = admin.members();
-                if (now.phase() != Phase.STABLE) {
-                    int copies =
-                            now.members().stream().mapToInt(Member::copying).sum();
-                    err().println(now.phase() + ": " + copies + " copies to go"
-                            + (now.waitsFor().isEmpty() ? "" : ";") + MembershipText.waitsFor(now));
-                }
+                printProgress(admin);
             }
+        }
+    }
+
+    /** A busy cluster may not answer in time. That says nothing about the change, which goes on. */
+    private void printProgress(ClusterAdmin admin) {
+        try {
+            Membership now = admin.members();
+            if (now.phase() != Phase.STABLE) {
+                int copies = now.members().stream().mapToInt(Member::copying).sum();
+                err().println(now.phase() + ": " + copies + " copies to go"
+                        + (now.waitsFor().isEmpty() ? "" : ";") + MembershipText.waitsFor(now));
+            }
+        } catch (UnavailableException e) {
+            err().println("still waiting; " + e.getMessage());
         }
     }
 
