@@ -16,8 +16,9 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
         implements ClusterChange {
 
     private static final int WEIGHT_MAX = 1_000;
+    private static final int NAME_CHARS_MAX = 64;
 
-    /** Refuses null, a wrong number of nodes, and a weight out of range. */
+    /** Refuses null, a wrong number of nodes, and an id, a zone or a weight that no new node can have. */
     public MemberChange {
         Objects.requireNonNull(kind, "kind");
         nodes = List.copyOf(nodes);
@@ -29,6 +30,14 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
         }
         if (weight < 1 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException("weight = " + weight + "; allowed: 1 to " + WEIGHT_MAX);
+        }
+        if (zone.length() > NAME_CHARS_MAX) {
+            throw new IllegalArgumentException("zone = '" + zone + "'; allowed: " + NAME_CHARS_MAX + " characters");
+        }
+        String newId = kind == Kind.JOIN ? nodes.get(0) : successor;
+        if ((kind == Kind.JOIN || kind == Kind.REPLACE) && !newId.matches("[\\w.-]{1," + NAME_CHARS_MAX + "}")) {
+            throw new IllegalArgumentException((kind == Kind.JOIN ? "node = '" : "successor = '") + newId
+                    + "'; allowed: 1 to " + NAME_CHARS_MAX + " letters, digits, dots, dashes or underscores");
         }
     }
 

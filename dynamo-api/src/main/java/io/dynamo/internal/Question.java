@@ -20,6 +20,8 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public sealed interface Question<A> {
+    /** The most elements of a list in a question. */
+    int ELEMENTS_MAX = 256;
 
     /** Returns the store whose keys or values the answer reveals; empty if there is none. */
     default String reveals() {

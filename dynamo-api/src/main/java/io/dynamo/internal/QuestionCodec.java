@@ -3,6 +3,7 @@ package io.dynamo.internal;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -55,7 +56,9 @@ public final class QuestionCodec {
     /** Throws an {@link IllegalArgumentException} if the bytes are not of this type. */
     static Object decode(byte[] bytes, Type type) {
         try {
-            return read(ByteBuffer.wrap(bytes), type);
+            return read(ByteBuffer.wrap(bytes), type, type == Question.class ? Question.ELEMENTS_MAX : bytes.length);
+        } catch (InvocationTargetException e) {
+            throw new IllegalArgumentException(e.getTargetException().getMessage(), e);
         } catch (RuntimeException | ReflectiveOperationException e) {
             throw new IllegalArgumentException(
                     "the dashboard and the node do not understand each other: use the same version for both (" + e
@@ -91,17 +94,20 @@ public final class QuestionCodec {
         }
     }
 
-    private static Object read(ByteBuffer in, Type type) throws ReflectiveOperationException {
+    private static Object read(ByteBuffer in, Type type, int elementsMax) throws ReflectiveOperationException {
         if (type instanceof ParameterizedType generic) {
             List<Object> elements = new ArrayList<>();
             for (int left = in.getInt(); left > 0; left--) {
-                elements.add(read(in, generic.getActualTypeArguments()[0]));
+                if (left > elementsMax) {
+                    throw new IllegalArgumentException("a list of " + left + " elements; allowed: " + elementsMax);
+                }
+                elements.add(read(in, generic.getActualTypeArguments()[0], elementsMax));
             }
             return generic.getRawType() == Optional.class ? elements.stream().findFirst() : List.copyOf(elements);
         }
         Class<?> declared = (Class<?>) type;
         if (declared.isRecord()) {
-            return readRecord(in, declared);
+            return readRecord(in, declared, elementsMax);
         }
         int length = in.getInt();
         Objects.checkFromIndexSize(0, length, in.remaining());
@@ -112,18 +118,19 @@ public final class QuestionCodec {
         }
         String text = new String(bytes, StandardCharsets.UTF_8);
         return declared.isInterface()
-                ? readRecord(in, named(text, declared.getPermittedSubclasses(), Class::getSimpleName))
+                ? readRecord(in, named(text, declared.getPermittedSubclasses(), Class::getSimpleName), elementsMax)
                 : parse(text, declared);
     }
 
-    private static Object readRecord(ByteBuffer in, Class<?> type) throws ReflectiveOperationException {
+    private static Object readRecord(ByteBuffer in, Class<?> type, int elementsMax)
+            throws ReflectiveOperationException {
         Form form = FORMS.get(type);
         if (in.getInt() != form.hash()) {
             throw new IllegalArgumentException(type.getSimpleName() + " has other fields");
         }
         Object[] values = new Object[form.types().length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = read(in, form.components()[i].getGenericType());
+            values[i] = read(in, form.components()[i].getGenericType(), elementsMax);
         }
         return type.getConstructor(form.types()).newInstance(values);
     }

@@ -92,7 +92,7 @@ public final class Stores {
 
     /** Throws if a store cannot have this name. */
     public static void checkName(String name) {
-        if (!NAME.matcher(name).matches()) {
+        if (!NAME.matcher(Objects.requireNonNull(name, "store")).matches()) {
             throw new IllegalArgumentException(
                     "store '" + name + "'; a name has 1 to 64 letters, digits, dashes or underscores");
         }

@@ -218,7 +218,7 @@ class KeyValueServiceIT {
                         .setPage(ByteString.copyFromUtf8("?"))
                         .build()),
                 "page (1 bytes)");
-        refused(() -> admin.locate(LocateRequest.getDefaultInstance()), "key = \"\"");
+        refused(() -> admin.locate(LocateRequest.getDefaultInstance()), "key of 0 bytes");
     }
 
     private static void refused(ThrowingCallable call, String... parts) {

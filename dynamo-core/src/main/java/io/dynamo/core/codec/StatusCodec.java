@@ -47,9 +47,10 @@ final class StatusCodec {
                     InspectResponse.class,
                     (out, response) -> out.setInspectResponse(Wire.InspectResponse.newBuilder()
                             .setAnswer(Fields.wrap(response.answer()))
-                            .setProblem(response.problem())),
+                            .setProblem(response.problem())
+                            .setInvalid(response.isInvalid())),
                     Wire.Envelope::getInspectResponse,
-                    in -> new InspectResponse(in.getAnswer().toByteArray(), in.getProblem())));
+                    in -> new InspectResponse(in.getAnswer().toByteArray(), in.getProblem(), in.getInvalid())));
 
     private StatusCodec() {}
 

@@ -24,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
 final class ClusterPage {
     private static final byte[] NONE = {};
 
+    /** Fits the highest {@code limits.key}: stored keys may be longer than the current limit. */
+    private static final int POSITION_BYTES_MAX = Integer.BYTES + (32 << 10);
+
     final List<PartitionPage.Entry> entries = new ArrayList<>();
 
     /** The position of the next page; empty after the last one. */
@@ -63,7 +66,7 @@ final class ClusterPage {
         }
         int partition =
                 position.length < Integer.BYTES ? -1 : ByteBuffer.wrap(position).getInt();
-        if (partition < first || partition > last) {
+        if (partition < first || partition > last || position.length > POSITION_BYTES_MAX) {
             throw new IllegalArgumentException("page (" + position.length
                     + " bytes) is not valid; allowed: empty, or next_page of the previous page");
         }

@@ -65,7 +65,12 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public Location locate(String key) {
-        long position = Ring.position(key.getBytes(StandardCharsets.UTF_8));
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        int max = core.settings().limits().keyBytesMax();
+        if (bytes.length == 0 || bytes.length > max) {
+            throw new IllegalArgumentException("key of " + bytes.length + " bytes; allowed: 1 to limits.key = " + max);
+        }
+        long position = Ring.position(bytes);
         return new Location(position, Ring.partition(position, core.partitions()));
     }
 

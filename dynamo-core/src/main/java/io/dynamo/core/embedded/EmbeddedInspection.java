@@ -9,6 +9,7 @@ import io.dynamo.internal.Inspection;
 import io.dynamo.internal.Question;
 import io.dynamo.internal.Question.Batch;
 import io.dynamo.internal.Question.Events;
+import io.dynamo.internal.Stores;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.RequestOptions;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,13 @@ final class EmbeddedInspection implements Inspection {
     @Override
     public <A> CompletableFuture<A> ask(String member, Question<A> question) {
         byte[] bytes = question.toBytes();
+        // The page accepts keys of 1 KiB, whatever the limit is.
+        int max = Question.ELEMENTS_MAX
+                * Math.max(1 << 10, core.settings().limits().keyBytesMax());
+        if (bytes.length > max) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(
+                    "question of " + bytes.length + " bytes; allowed: " + max + ", which follows from limits.key"));
+        }
         return (member.equals(core.id()) ? answer(bytes) : core.questions().ask(member, bytes))
                 .thenApplyAsync(question::readAnswer, answers);
     }
@@ -59,6 +67,7 @@ final class EmbeddedInspection implements Inspection {
     private CompletionStage<?> answerTo(Question<?> question) {
         NodeInspector inspector = node.inspect();
         if (question instanceof Events events) {
+            Stores.checkName(events.store());
             return CompletableFuture.supplyAsync(
                     () -> fetch(events), core.questions().lane());
         } else if (question instanceof Question.Get get) {

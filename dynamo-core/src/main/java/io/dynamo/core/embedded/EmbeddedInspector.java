@@ -17,6 +17,7 @@ import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.TreeNode;
+import io.dynamo.internal.Stores;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ final class EmbeddedInspector implements NodeInspector {
 
     @Override
     public CompletionStage<LocalRecord> record(String store, String key) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         StoredKey placed = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.partitions());
         return outside(core.read(placed.partition(), data -> data.replica().show(placed)));
@@ -67,7 +68,7 @@ final class EmbeddedInspector implements NodeInspector {
 
     @Override
     public CompletionStage<List<Root>> roots(String store) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         RoutingTable routing = core.routing();
         CompletableFuture<List<Root>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (int partition = 0; partition < core.partitions(); partition++) {
@@ -103,7 +104,7 @@ final class EmbeddedInspector implements NodeInspector {
 
     @Override
     public CompletionStage<List<TreeNode>> tree(String store, int partition, String path) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         TreeNodeId node = treeNode(partition, path);
         return outside(core.read(partition, data -> {
             Map<String, MerkleTree> trees = built(data.trees(), partition);
@@ -120,7 +121,7 @@ final class EmbeddedInspector implements NodeInspector {
 
     @Override
     public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         TreeNodeId node = treeNode(partition, path);
         return outside(core.read(
                 partition,
@@ -230,7 +231,7 @@ final class EmbeddedInspector implements NodeInspector {
 
     @Override
     public PlacedKey place(String store, String key) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         StoredKey placed = StoredKey.of(store, bytes, core.partitions());

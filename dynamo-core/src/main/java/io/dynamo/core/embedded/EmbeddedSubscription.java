@@ -5,6 +5,7 @@ import io.dynamo.api.NodeEvent.RecordChanged;
 import io.dynamo.core.events.EventQueue;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.internal.Stores;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
@@ -22,7 +23,7 @@ final class EmbeddedSubscription implements EventSubscription {
     /** The first event is read on the key's lane, so that no later event is older. */
     @Override
     public void watch(String store, String key) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         StoredKey placed = place(store, key);
         queue.watch(placed.toString(), placed.bytes());
@@ -34,7 +35,7 @@ final class EmbeddedSubscription implements EventSubscription {
 
     @Override
     public void unwatch(String store, String key) {
-        Objects.requireNonNull(store, "store");
+        Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         queue.unwatch(place(store, key).toString());
     }

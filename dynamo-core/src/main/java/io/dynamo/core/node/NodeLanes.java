@@ -201,14 +201,14 @@ final class NodeLanes implements Lanes {
         };
     }
 
-    /** Runs a read of local data on the lane of a partition. */
+    /** Runs a read of local data on the lane of a partition. If it throws, only its caller fails. */
     <T> CompletableFuture<T> read(int partition, Function<LaneData, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         NodeLane lane = of(partition);
         lane.lane().execute(() -> {
             try {
                 answer.complete(question.apply(lane.data()));
-            } catch (StorageException e) {
+            } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
             }
         });

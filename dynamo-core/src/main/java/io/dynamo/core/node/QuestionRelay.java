@@ -41,11 +41,12 @@ public final class QuestionRelay {
     private void serve(Caller caller, InspectRequest request) {
         var unused = answers.apply(request.question())
                 .whenComplete((answer, failure) -> caller.reply(
-                        failure == null
-                                ? new InspectResponse(answer, "")
-                                : new InspectResponse(
-                                        new byte[0],
-                                        String.valueOf(Failures.unwrap(failure).getMessage()))));
+                        failure == null ? new InspectResponse(answer, "", false) : failed(Failures.unwrap(failure))));
+    }
+
+    private static InspectResponse failed(Throwable why) {
+        return new InspectResponse(
+                new byte[0], String.valueOf(why.getMessage()), why instanceof IllegalArgumentException);
     }
 
     /** Asks another member. The answer completes on a lane. */
@@ -64,6 +65,8 @@ public final class QuestionRelay {
                     fail.accept("it does not answer");
                 } else if (answered.problem().isEmpty()) {
                     result.complete(answered.answer());
+                } else if (answered.isInvalid()) {
+                    result.completeExceptionally(new IllegalArgumentException(answered.problem()));
                 } else {
                     fail.accept(answered.problem());
                 }

@@ -35,7 +35,8 @@ public final class StatusProtocol {
      * Carries the answer back.
      *
      * @param problem why there is no answer; empty if there is one
+     * @param isInvalid whether the question itself is at fault
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record InspectResponse(byte[] answer, String problem) implements Message.Response {}
+    public record InspectResponse(byte[] answer, String problem, boolean isInvalid) implements Message.Response {}
 }

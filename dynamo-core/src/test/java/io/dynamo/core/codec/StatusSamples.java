@@ -24,7 +24,7 @@ final class StatusSamples {
                 new StatusRequest(),
                 new StatusResponse(status()),
                 new InspectRequest(new byte[] {1, 2}),
-                new InspectResponse(new byte[] {3}, "why"));
+                new InspectResponse(new byte[] {3}, "why", true));
     }
 
     private static NodeStatus status() {

@@ -1,5 +1,7 @@
 package io.dynamo.client.mapping;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dynamo.api.DynamoException;
@@ -35,7 +37,7 @@ public final class ErrorMapper {
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
 
     // Errors travel in gRPC trailers, which contain the message twice. A client accepts 8 KiB of them by default.
-    private static final int MESSAGE_CHARS_MAX = 1_000;
+    private static final int MESSAGE_BYTES_MAX = 900;
     private static final int FAILURE_BYTES_MAX = 3_000;
 
     private static final Metadata.Key<byte[]> DETAILS =
@@ -132,8 +134,13 @@ public final class ErrorMapper {
         return fromProto(details);
     }
 
+    /** Cuts out the middle, as the end of a message says what is allowed. */
     private static String shortened(String message) {
-        return message.length() <= MESSAGE_CHARS_MAX ? message : message.substring(0, MESSAGE_CHARS_MAX) + "...";
+        byte[] bytes = message.getBytes(UTF_8);
+        int half = MESSAGE_BYTES_MAX / 2;
+        return bytes.length <= MESSAGE_BYTES_MAX
+                ? message
+                : new String(bytes, 0, half, UTF_8) + "..." + new String(bytes, bytes.length - half, half, UTF_8);
     }
 
     private static Failure failure(Throwable cause) {

@@ -93,9 +93,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void locate(LocateRequest request, StreamObserver<LocateResponse> answer) {
         answer(answer, node -> {
-            if (request.getKey().isEmpty()) {
-                throw new IllegalArgumentException("key = \"\"; allowed: text of at least 1 byte");
-            }
             Location location = node.locate(request.getKey());
             RingView ring = node.ring();
             LocateResponse.Builder response =

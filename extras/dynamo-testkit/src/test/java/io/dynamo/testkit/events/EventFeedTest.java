@@ -65,6 +65,17 @@ class EventFeedTest {
     }
 
     @Test
+    void read_thatThrowsOnALane_failsItsCallerOnly() {
+        CompletableFuture<?> read = cluster.core("b").read(0, data -> {
+            throw new IllegalArgumentException("unforeseen");
+        });
+        cluster.time.run(Duration.ofMillis(100));
+
+        assertThat(read).isCompletedExceptionally();
+        assertThat(cluster.node("b").health().live()).isTrue();
+    }
+
+    @Test
     void requests_ofOtherKeys_areNeitherTracedNorSent() {
         fetch(0);
         put("k", "one", Context.none());
