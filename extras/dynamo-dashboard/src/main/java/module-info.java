@@ -2,6 +2,7 @@
 module io.dynamo.dashboard {
     requires transitive io.dynamo.api;
     requires com.fasterxml.jackson.databind;
+    requires java.management;
     requires jdk.httpserver;
     requires org.slf4j;
 

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -165,6 +166,23 @@ class DashboardTest {
     private static String login(String password) {
         return "Host: localhost\r\nAuthorization: Basic "
                 + Base64.getEncoder().encodeToString(("me:" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void unfinishedRequests_keepNoVisitorOut() throws IOException {
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 100; i++) {
+                stalled.add(new Socket(InetAddress.getLoopbackAddress(), dashboard.port()));
+                stalled.get(i).getOutputStream().write('G');
+            }
+
+            assertThat(get("/")).startsWith("HTTP/1.1 200");
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
     }
 
     /** An application may close a dashboard and keep its node. */

@@ -1,9 +1,9 @@
 package io.dynamo.server;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Health;
+import io.dynamo.dashboard.http.HttpCall;
+import io.dynamo.dashboard.http.WebServer;
 import io.dynamo.metrics.NodeMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -15,9 +15,8 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** Serves the metrics and the health of a node over HTTP. It starts before the node, which is live while it opens. */
 final class MonitoringServer implements AutoCloseable {
@@ -26,22 +25,18 @@ final class MonitoringServer implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    // A client that stalls keeps its thread, and must not hold up a probe.
-    private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final HttpServer server;
+    private final WebServer server;
     private volatile Optional<DynamoNode> node = Optional.empty();
 
     MonitoringServer(String host, int port) {
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         try {
-            server = HttpServer.create(new InetSocketAddress(host, port), 0);
-        } catch (IOException e) {
-            throw new UncheckedIOException("--http-port " + port + " on " + host + ": " + e.getMessage(), e);
+            server = new WebServer(new InetSocketAddress(host, port), this::answer, id -> id);
+        } catch (UncheckedIOException e) {
+            IOException why = Objects.requireNonNull(e.getCause());
+            throw new UncheckedIOException("--http-port " + port + " on " + host + ": " + why.getMessage(), why);
         }
         List.of(new JvmMemoryMetrics(), collections, new UptimeMetrics()).forEach(meters -> meters.bindTo(registry));
-        server.setExecutor(threads);
-        server.createContext("/", this::answer);
-        server.start();
     }
 
     /** Reports on a node from now on. */
@@ -50,15 +45,15 @@ final class MonitoringServer implements AutoCloseable {
         node = Optional.of(opened);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void answer(HttpCall call) {
         Health health = node.map(DynamoNode::health).orElse(OPENING);
-        switch (exchange.getRequestURI().getPath()) {
-            case "/metrics" -> send(exchange, 200, registry.scrape());
-            case "/health/live" -> send(exchange, health.live(), health);
-            case "/health/serving" -> send(exchange, health.serving(), health);
-            case "/health/recovered" -> send(exchange, health.serving() && !isRecovering(), health);
-            case "/health/ready" -> send(exchange, health.ready(), health);
-            default -> send(exchange, 404, "allowed: /metrics, /health/live, serving, recovered and ready\n");
+        switch (call.path()) {
+            case "/metrics" -> send(call, 200, registry.scrape());
+            case "/health/live" -> send(call, health.live(), health);
+            case "/health/serving" -> send(call, health.serving(), health);
+            case "/health/recovered" -> send(call, health.serving() && !isRecovering(), health);
+            case "/health/ready" -> send(call, health.ready(), health);
+            default -> send(call, 404, "allowed: /metrics, /health/live, serving, recovered and ready\n");
         }
     }
 
@@ -66,24 +61,19 @@ final class MonitoringServer implements AutoCloseable {
         return node.flatMap(opened -> opened.view().recovery()).isPresent();
     }
 
-    private static void send(HttpExchange exchange, boolean isMet, Health health) throws IOException {
-        send(exchange, isMet ? 200 : 503, isMet ? "yes\n" : "no: " + health.problem() + "\n");
+    private static void send(HttpCall call, boolean isMet, Health health) {
+        send(call, isMet ? 200 : 503, isMet ? "yes\n" : "no: " + health.problem() + "\n");
     }
 
-    private static void send(HttpExchange exchange, int status, String text) throws IOException {
-        byte[] body = exchange.getRequestMethod().equals("HEAD") ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
-        try (exchange) {
-            // The version is that of Prometheus' text format.
-            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-            exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-            exchange.getResponseBody().write(body);
-        }
+    private static void send(HttpCall call, int status, String text) {
+        call.status(status);
+        // The version is that of Prometheus' text format.
+        call.send("text/plain; version=0.0.4; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdown();
+        server.close();
         collections.close();
         registry.close();
     }

@@ -15,16 +15,22 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.testkit.FreePorts;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MonitoringServerTest {
 
@@ -118,6 +124,27 @@ class MonitoringServerTest {
 
             patiently("the new member")
                     .until(() -> get("/metrics").body().contains("dynamo_hints_waiting{node=\"a\",target=\"b\"}"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /hea", "POST /health/live HTTP/1.1\r\nContent-Length: 9\r\n\r\n"})
+    @Timeout(9) // After ten seconds the JDK ends such requests itself.
+    void unfinishedRequests_takeFewThreads_andProbesAreAnswered(String start) throws IOException {
+        int before = Thread.activeCount();
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 200; i++) {
+                stalled.add(new Socket("127.0.0.1", port));
+                stalled.get(i).getOutputStream().write(start.getBytes(StandardCharsets.US_ASCII));
+            }
+
+            assertThat(passed()).containsExactly("live");
+            assertThat(Thread.activeCount() - before).isLessThan(80);
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
         }
     }
 

@@ -18,12 +18,14 @@ public final class HttpCall {
     private static final int BODY_BYTES_MAX = 2 << 20;
 
     private final HttpExchange http;
+    private final RequestThreads threads;
     private String pathParameter = "";
     private byte @Nullable [] body;
     private int status = 200;
 
-    HttpCall(HttpExchange http) {
+    HttpCall(HttpExchange http, RequestThreads threads) {
         this.http = http;
+        this.threads = threads;
     }
 
     public String method() {
@@ -86,7 +88,9 @@ public final class HttpCall {
         send("application/json", Json.write(value).getBytes(StandardCharsets.UTF_8));
     }
 
-    public void send(String contentType, byte[] bytes) {
+    public void send(String contentType, byte[] content) {
+        byte[] bytes = method().equals("HEAD") ? new byte[0] : content;
+        threads.beginTransfer();
         try (OutputStream out = begin(contentType, bytes.length == 0 ? -1 : bytes.length)) {
             out.write(bytes);
         } catch (IOException e) {

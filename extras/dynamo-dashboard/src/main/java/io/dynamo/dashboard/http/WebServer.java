@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -15,19 +13,11 @@ import java.util.function.UnaryOperator;
 /** Serves requests with the JDK's HTTP server, on threads of its own. Turns exceptions into error responses. */
 public final class WebServer implements AutoCloseable {
 
-    private static final int THREADS_MAX = 64;
-    private static final int WAITING_MAX = 1_000;
-    private static final long IDLE_SECONDS = 10;
+    private static final int BACKLOG = 1_000;
     private static final long GRACE_SECONDS = 2;
 
     private final HttpServer http;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS_MAX,
-            THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WAITING_MAX),
-            Daemons.named("dashboard-request"));
+    private final RequestThreads threads = new RequestThreads();
 
     /**
      * Starts the server.
@@ -38,26 +28,26 @@ public final class WebServer implements AutoCloseable {
     public WebServer(InetSocketAddress address, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
         // The JDK has no other switch for this. Without it, each response waits 40 ms for an acknowledgement.
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
-        if (!address.getAddress().isLoopbackAddress()) {
-            // Otherwise strangers could hold all threads with requests that they never finish.
+        if (!address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
+            // Otherwise strangers could keep connections open for ever.
             System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
         }
         try {
-            http = HttpServer.create(address, 0);
+            http = HttpServer.create(address, BACKLOG);
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "the dashboard cannot listen on " + address.getHostString() + ":" + address.getPort() + ": "
                             + e.getMessage(),
                     e);
         }
-        threads.allowCoreThreadTimeOut(true);
         http.setExecutor(threads);
         http.createContext("/", request -> serve(request, handler, nodeName));
         http.start();
     }
 
-    private static void serve(HttpExchange request, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
-        HttpCall call = new HttpCall(request);
+    private void serve(HttpExchange request, Consumer<HttpCall> handler, UnaryOperator<String> nodeName) {
+        threads.endTransfer();
+        HttpCall call = new HttpCall(request, threads);
         try {
             handler.accept(call);
         } catch (RuntimeException e) {
@@ -80,6 +70,8 @@ public final class WebServer implements AutoCloseable {
     /** Closes all connections, and waits a moment for the requests that still run. */
     @Override
     public void close() {
+        // First, as the server cannot stop while it waits for a thread.
+        threads.shutdown();
         http.stop(0);
         threads.shutdownNow();
         try {

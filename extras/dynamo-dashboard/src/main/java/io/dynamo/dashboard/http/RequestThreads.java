@@ -1,0 +1,76 @@
+package io.dynamo.dashboard.http;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs HTTP requests on a bounded number of threads. The JDK's server blocks a thread for as long as its client neither
+ * sends nor reads. So when no thread is free, the clients that have stalled the longest are disconnected.
+ */
+final class RequestThreads extends ThreadPoolExecutor {
+    private static final int THREADS_MAX = 64;
+    private static final long IDLE_SECONDS = 10;
+    private static final long PATIENCE_MILLIS = 20;
+
+    private final Semaphore free = new Semaphore(THREADS_MAX);
+    /** The threads that read a request or write a response, oldest first. */
+    private final Set<Thread> transferring = new LinkedHashSet<>();
+
+    RequestThreads() {
+        super(THREADS_MAX, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        setThreadFactory(Daemons.named("dynamo-http"));
+        allowCoreThreadTimeOut(true);
+    }
+
+    /** Blocks until a thread is free. Meanwhile the server accepts no connections. */
+    @Override
+    public void execute(Runnable request) {
+        try {
+            while (!isShutdown() && !free.tryAcquire(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+                disconnectStalled();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RejectedExecutionException(e);
+        }
+        super.execute(request);
+    }
+
+    /** An interrupt closes the thread's connection. A thread outside native code waits for the CPU, not for its client. */
+    private synchronized void disconnectStalled() {
+        ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
+        transferring.stream()
+                .limit(Math.max(0, transferring.size() - THREADS_MAX / 2))
+                .filter(thread -> jvm.getThreadInfo(thread.getId()).isInNative())
+                .forEach(Thread::interrupt);
+    }
+
+    /** Notes that the current thread depends on its client from now on. */
+    synchronized void beginTransfer() {
+        transferring.add(Thread.currentThread());
+    }
+
+    /** Also clears an interrupt that came too late to close the connection. */
+    synchronized void endTransfer() {
+        transferring.remove(Thread.currentThread());
+        Thread.interrupted();
+    }
+
+    @Override
+    protected void beforeExecute(Thread thread, Runnable request) {
+        beginTransfer();
+    }
+
+    @Override
+    protected void afterExecute(Runnable request, Throwable failure) {
+        endTransfer();
+        free.release();
+    }
+}
