@@ -146,13 +146,22 @@ spec:
                 - name: DYNAMO_CLIENT_SEEDS
                   value: dynamo:7101
               # Only a complete backup gets its name, and only then do all but the newest seven go.
+              # An old file stays if the new one has over a quarter fewer keys (lines): the cluster may have lost them.
               command:
                 - sh
                 - -ec
                 - |
                   cd /backups
-                  dynamo backup --output "dynamo-$(date -u +%Y%m%dT%H%M%SZ).jsonl.gz"
-                  ls dynamo-*.jsonl.gz | head -n -7 | xargs -r rm
+                  new="dynamo-$(date -u +%Y%m%dT%H%M%SZ).jsonl.gz"
+                  dynamo backup --output "$new"
+                  lines=$(zcat -f "$new" | wc -l)
+                  for old in $(ls dynamo-*.jsonl.gz | head -n -7); do
+                    if [ $(zcat -f "$old" | wc -l) -le $((lines * 4 / 3)) ]; then
+                      rm "$old"
+                    else
+                      echo "keeping $old: it has far more keys than $new. Restore it, or delete it by hand" >&2
+                    fi
+                  done
               resources:
                 requests: { cpu: 500m, memory: 512Mi }
                 limits: { memory: 512Mi }

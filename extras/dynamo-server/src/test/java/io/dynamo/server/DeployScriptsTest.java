@@ -1,0 +1,75 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the scripts of the image and the manifest, with stubs for the programs that they start. */
+@EnabledOnOs(OS.LINUX)
+class DeployScriptsTest {
+    private static final String OPTIONS =
+            "-Xlog:gc -Xms1g -Xmx2g -Dcom.sun.management.jmxremote.port=1 -javaagent:a.jar -Ddynamo.client.timeout=9s";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void launcher_givesLogsAgentsAndPorts_onlyToTheNode(String variable) throws IOException {
+        assertThat(launch(variable, "-D dynamo.node.id=a serve")).contains(OPTIONS);
+        assertThat(launch(variable, "backup --store serve"))
+                .contains("-Xmx2g", "-Ddynamo.client.timeout=9s", "dynamo.jar backup --store serve")
+                .doesNotContain("-Xlog:gc", "-Xms", "jmxremote", "-javaagent");
+    }
+
+    private String launch(String variable, String arguments) throws IOException {
+        Files.writeString(
+                directory.resolve("java"), "#!/bin/sh\necho $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $* > started");
+        new Shell(directory)
+                .run("chmod +x java; PATH=.:$PATH " + variable + "='" + OPTIONS + "' sh '"
+                        + Path.of("deploy", "dynamo").toAbsolutePath() + "' " + arguments);
+        return Files.readString(directory.resolve("started"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1000, 0", "1000, 500"})
+    void backupJob_afterKeysWereLost_keepsTheGoodFiles(int before, int after) {
+        backUp(10, 11, before);
+        backUp(12, 19, after);
+
+        assertThat(directory.toFile().list((in, name) -> name.endsWith(".gz")))
+                .hasSize(9)
+                .contains("dynamo-10.jsonl.gz", "dynamo-11.jsonl.gz");
+    }
+
+    @Test
+    void backupJob_onOrdinaryNights_keepsTheLastSeven() {
+        backUp(10, 11, 1_000);
+        backUp(12, 18, 900);
+
+        assertThat(directory.toFile().list((in, name) -> name.endsWith(".gz")))
+                .hasSize(7)
+                .doesNotContain("dynamo-10.jsonl.gz", "dynamo-11.jsonl.gz");
+    }
+
+    /** A file has a line for each key, a header and a trailer. */
+    private void backUp(int firstNight, int lastNight, int keys) {
+        String job = DeployFile.read("kubernetes.yaml")
+                .get("jobTemplate")
+                .texts("command")
+                .get(2);
+        new Shell(directory)
+                .run("date() { echo $night; }; dynamo() { seq " + (keys + 2) + " | gzip > $3; }\n"
+                        + "for night in $(seq " + firstNight + " " + lastNight + "); do\n"
+                        + job.replace("/backups", ".") + "done");
+    }
+}
