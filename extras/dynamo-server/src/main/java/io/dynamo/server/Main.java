@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 
 /** Runs the command {@code dynamo}, and turns its failures into messages and exit codes. */
 public final class Main {
@@ -64,6 +66,7 @@ public final class Main {
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 // A key may begin with @.
                 .setExpandAtFiles(false)
+                .setExecutionStrategy(Main::run)
                 .setExecutionExceptionHandler(Main::report);
         dynamo.getCommandSpec().version("dynamo " + Library.VERSION);
         dynamo.getHelpSectionMap()
@@ -71,6 +74,21 @@ public final class Main {
                         UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
                         help -> help.commandList(new TreeMap<>(help.subcommands())));
         return dynamo;
+    }
+
+    /** A key or value such as {@code -hello} is parsed as {@code -h}. The help would then end with 0, and nothing done. */
+    private static int run(ParseResult parsed) {
+        boolean isHelp = false;
+        for (ParseResult part = parsed; part != null; part = part.subcommand()) {
+            isHelp |= part.isUsageHelpRequested() || part.isVersionHelpRequested();
+            if (isHelp
+                    && !(part.matchedPositionals().isEmpty() && part.unmatched().isEmpty())) {
+                throw new ParameterException(
+                        part.commandSpec().commandLine(),
+                        "-h, --help and --version take no arguments: put -- before a key or value that begins with -");
+            }
+        }
+        return new RunLast().execute(parsed);
     }
 
     /** Prints only the message of a failure that a user can mend. Any other is a defect, and keeps its stack trace. */

@@ -16,7 +16,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "put",
         description = "Replaces a value and its siblings. Creates a store that is missing.",
-        footer = {"%nExamples:", "  dynamo put notes todo 'buy tea'", "  dynamo put photos alice - < alice.jpg"})
+        footer = {
+            "%nExamples:",
+            "  dynamo put notes todo 'buy tea'",
+            "  dynamo put photos alice - < alice.jpg",
+            "  dynamo put notes mood -- -happy"
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class PutCommand extends DataCommand {
 
