@@ -2,7 +2,13 @@ package io.dynamo.json;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,6 +20,11 @@ import java.util.function.UnaryOperator;
 public final class Counters {
     record Counter(@Sum long count) {}
 
+    private static final int SAMPLE = 16;
+    // So that only the first opening of a store on a node or client reads from it.
+    private static final Set<Store<Document>> CHECKED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final Records<Counter> records;
 
     private Counters(Records<Counter> records) {
@@ -21,12 +32,39 @@ public final class Counters {
     }
 
     /**
-     * Opens a store of counters.
+     * Opens a store of counters. The first call reads a few of its keys, if the cluster answers, to see what they hold.
      *
-     * @throws IllegalArgumentException if the store has the mode {@code lww}
+     * @throws IllegalArgumentException if the store holds other records, or has the mode {@code lww}
      */
     public static Counters open(Dynamo dynamo, String name) {
-        return new Counters(Records.open(dynamo, name, new Counter(0)));
+        Counters counters = new Counters(Records.open(dynamo, name, new Counter(0)));
+        Store<Document> store = dynamo.store(name, Document.CODEC, Document.RECONCILER);
+        if (!CHECKED.contains(store)) {
+            List<String> fields = otherFields(store);
+            if (!fields.isEmpty()) {
+                throw new IllegalArgumentException("store " + name + " holds records with the fields " + fields
+                        + ", not counters: give the counters a store of their own");
+            }
+            CHECKED.add(store);
+        }
+        return counters;
+    }
+
+    /** Returns the fields of the store's records; none if there is a counter among the first of them. */
+    private static List<String> otherFields(Store<Document> store) {
+        List<String> fields = List.of();
+        try {
+            for (var sample = store.scan("").limit(SAMPLE).iterator(); sample.hasNext(); ) {
+                fields = sample.next().read().value().orElseThrow().children("");
+                if (fields.equals(List.of("count"))) {
+                    return List.of();
+                }
+            }
+            return fields;
+        } catch (RuntimeException e) {
+            // Opening needs no quorum, and no thread that may block. Each operation still checks its own key.
+            return List.of();
+        }
     }
 
     /**

@@ -209,4 +209,24 @@ class CutTest {
     private <R extends Record> AsyncRecords<R> records(String node, R initial) {
         return Records.open(cluster.node(node), "players", initial).async();
     }
+
+    @Test
+    void counters_onAStoreOfRecords_areRefusedWhenOpened() {
+        Records.open(cluster.open("a"), "players", Player.NEW).update("ann", p -> p.named("Ann"));
+
+        assertThatThrownBy(() -> Counters.open(cluster.open("b"), "players"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("store players", "name", "a store of their own");
+    }
+
+    @Test
+    void counters_besideAStrayRecordOrWithoutAQuorum_open() {
+        Counters.open(cluster.open("a"), "likes").add("post", 1, Option.w(3));
+        Records.open(cluster.open("a"), "likes", Player.NEW).update("ann", p -> p.named("Ann"));
+        cluster.isolate("c");
+
+        assertThat(Counters.open(cluster.open("b"), "likes").get("post")).isEqualTo(1);
+        assertThat(Counters.open(cluster.open("c"), "likes").get("post", Option.r(1)))
+                .isEqualTo(1);
+    }
 }

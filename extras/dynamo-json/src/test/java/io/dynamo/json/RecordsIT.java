@@ -161,8 +161,8 @@ class RecordsIT {
     @Test
     void counter_onTheKeyOfARecord_isRefused() {
         record Note(String text) {}
-        Records.open(client, "notes-not-counters", new Note("")).update("k", note -> new Note("tea"));
         Counters mistaken = Counters.open(client, "notes-not-counters");
+        Records.open(client, "notes-not-counters", new Note("")).update("k", note -> new Note("tea"));
 
         assertThatThrownBy(() -> mistaken.add("k", 1)).hasMessageContaining("[text], not a counter");
         assertThatThrownBy(() -> mistaken.get("k")).hasMessageContaining("[text], not a counter");
