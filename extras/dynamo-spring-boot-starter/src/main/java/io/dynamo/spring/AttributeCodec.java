@@ -4,25 +4,39 @@ import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputFilter.Status;
 import java.io.ObjectInputStream;
+import java.lang.reflect.Field;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ConfigurableObjectInputStream;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.core.serializer.support.DeserializingConverter;
 import org.springframework.core.serializer.support.SerializingConverter;
+import org.springframework.util.ReflectionUtils;
 
 /** Converts the attributes of sessions to text and back. */
 record AttributeCodec(ConversionService conversion) {
     private static final TypeDescriptor OBJECT = TypeDescriptor.valueOf(Object.class);
     private static final TypeDescriptor BYTES = TypeDescriptor.valueOf(byte[].class);
+    private static final int DEPTH_MAX = 50;
 
-    /** What a form login and flash attributes need, and the JDK's values and collections. */
-    private static final String ALWAYS_ALLOWED = "maxdepth=50;maxarray=1000000;"
-            + "java.lang.*;java.math.*;java.time.*;java.util.*;java.util.concurrent.*;java.util.concurrent.atomic.*;java.net.URI;"
-            + "org.springframework.security.**;org.springframework.util.*;org.springframework.web.servlet.FlashMap";
+    /** The JDK's values and collections, and what Spring's standard flows need (StandardFlowsIT). */
+    private static final String ALWAYS_ALLOWED = "maxdepth=" + DEPTH_MAX + ";maxarray=1000000;"
+            + "java.lang.*;java.math.*;java.time.**;java.util.*;java.util.concurrent.**;java.sql.*;java.net.*;"
+            + "sun.util.calendar.ZoneInfo;java.security.cert.*;sun.security.x509.X509CertImpl;"
+            // Logins, and the causes of failed ones
+            + "org.springframework.security.**;org.springframework.util.*;org.springframework.http.*;"
+            + "net.minidev.json.*;com.nimbusds.oauth2.sdk.util.OrderedJSONObject;"
+            // Flash attributes
+            + "org.springframework.web.servlet.FlashMap;org.springframework.ui.*;org.springframework.validation.**;"
+            + "org.springframework.context.support.DefaultMessageSourceResolvable;"
+            // The callbacks that destroy session-scoped beans
+            + "org.springframework.web.context.request.DestructionCallbackBindingListener;"
+            + "org.springframework.beans.factory.support.DisposableBeanAdapter;"
+            + "org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor;"
+            + "org.springframework.context.annotation.CommonAnnotationBeanPostProcessor;jakarta.annotation.*";
 
     /**
      * Returns the codec for JDK serialization. Anybody who may write to the store chooses the bytes, so it refuses all
@@ -32,13 +46,12 @@ record AttributeCodec(ConversionService conversion) {
      */
     static AttributeCodec serializing(@Nullable ClassLoader classes, String allowed) {
         ObjectInputFilter filter = ObjectInputFilter.merge(
-                explained(ObjectInputFilter.Config.createFilter(allowed + ";" + ALWAYS_ALLOWED + ";!*")),
+                explained(ObjectInputFilter.Config.createFilter(allowed + ";" + ALWAYS_ALLOWED)),
                 ObjectInputFilter.Config.getSerialFilter());
         GenericConversionService conversion = new GenericConversionService();
         conversion.addConverter(Object.class, byte[].class, new SerializingConverter());
         conversion.addConverter(byte[].class, Object.class, new DeserializingConverter(bytes -> {
-            try (ObjectInputStream objects = new ConfigurableObjectInputStream(bytes, classes)) {
-                objects.setObjectInputFilter(filter);
+            try (ObjectInputStream objects = new BoundedObjectStream(bytes.readAllBytes(), classes, filter)) {
                 return objects.readObject();
             } catch (ClassNotFoundException e) {
                 throw new IOException(e);
@@ -51,21 +64,45 @@ record AttributeCodec(ConversionService conversion) {
     private static ObjectInputFilter explained(ObjectInputFilter filter) {
         return info -> {
             Status status = filter.checkInput(info);
-            if (status == Status.REJECTED) {
+            if (status == Status.REJECTED || status == Status.UNDECIDED && needsPattern(info.serialClass())) {
                 throw new IllegalArgumentException("an attribute of a session contains " + info.serialClass()
                         + " at depth " + info.depth()
-                        + "; allowed: up to depth 50, the classes in dynamo.http-session.allowed-classes");
+                        + "; allowed: up to depth " + DEPTH_MAX
+                        + ", the classes in dynamo.http-session.allowed-classes");
             }
             return status;
         };
     }
 
+    /** A failed login keeps its exception in the session, and any library may have caused that. */
+    private static boolean needsPattern(@Nullable Class<?> type) {
+        // The elements of an array are checked one by one.
+        return type != null
+                && !type.isArray()
+                && !type.isPrimitive()
+                && !type.isEnum()
+                && !Throwable.class.isAssignableFrom(type);
+    }
+
     /** Also decodes the result, so that a value fails the request that sets it, and not the following ones. */
     String encode(Object value) {
+        if (value instanceof Throwable failure) {
+            Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                    .limit(DEPTH_MAX)
+                    .forEach(AttributeCodec::eraseCredentials);
+        }
         byte[] bytes = (byte[]) conversion.convert(value, OBJECT, BYTES);
         String text = Base64.getEncoder().encodeToString(Objects.requireNonNull(bytes));
         decode(text);
         return text;
+    }
+
+    /** The exception of a failed login holds the typed password, or the OAuth client's secret. */
+    private static void eraseCredentials(Throwable failure) {
+        Field request = ReflectionUtils.findField(failure.getClass(), "authenticationRequest");
+        if (request != null && request.trySetAccessible()) {
+            ReflectionUtils.setField(request, failure, null);
+        }
     }
 
     Object decode(String text) {

@@ -6,13 +6,17 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.session.PrincipalNameIndexResolver;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
 /** Holds one request's copy of a session, and tracks what the request has changed. Thread: one at a time. */
 final class DynamoSession implements Session {
+    private static final PrincipalNameIndexResolver<Session> USERS = new PrincipalNameIndexResolver<>();
+
     private final AttributeCodec codec;
     private final SessionIdGenerator ids;
     private final InstantSource clock;
@@ -60,7 +64,13 @@ final class DynamoSession implements Session {
             Object value = attributes.get(name);
             encoded.compute(name, (same, old) -> value == null ? null : codec.encode(value));
         }
-        return new SessionState(saved.created(), accessed, timeout, encoded);
+        String user =
+                touched.isEmpty() ? saved.user() : user().map(SessionIds::hash).orElse("");
+        return new SessionState(saved.created(), accessed, timeout, user, encoded);
+    }
+
+    Optional<String> user() {
+        return Optional.ofNullable(USERS.resolveIndexValueFor(this));
     }
 
     void markSaved(SessionState state) {
@@ -112,8 +122,12 @@ final class DynamoSession implements Session {
         return accessed;
     }
 
+    /** Spring Session calls this before it gives the session to a request, wherever the request carried the id. */
     @Override
     public void setLastAccessedTime(Instant time) {
+        if (SessionIds.isHandle(id)) {
+            throw new IllegalStateException("a session cannot be accessed by its handle: a request must have its id");
+        }
         accessed = time;
     }
 

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
@@ -17,16 +19,22 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.servlet.filter.OrderedRequestContextFilter;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.session.MapSession;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
+import org.springframework.web.filter.RequestContextFilter;
 
 /** Keeps HTTP sessions in the cluster, if the application has Spring Session and no other repository for it. */
 @AutoConfiguration(
@@ -66,6 +74,32 @@ public final class DynamoSessionAutoConfiguration {
                 Objects.requireNonNullElse(timeout.getTimeout(), MapSession.DEFAULT_MAX_INACTIVE_INTERVAL),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
                 InstantSource.system());
+    }
+
+    /** Lets the repository recognize the caller's session during a login. {@code @EnableWebMvc} turns Spring Boot's off. */
+    @Bean
+    @ConditionalOnMissingBean(value = RequestContextFilter.class, name = "requestContextFilter")
+    static RequestContextFilter dynamoRequestContextFilter() {
+        return new OrderedRequestContextFilter();
+    }
+
+    /** Makes {@code maximumSessions} count the sessions in the cluster. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SessionRegistry.class)
+    static class Security {
+        @Bean
+        @ConditionalOnMissingBean(SessionRegistry.class)
+        SpringSessionBackedSessionRegistry<DynamoSession> dynamoSessionRegistry(DynamoSessionRepository sessions) {
+            return new SpringSessionBackedSessionRegistry<>(sessions);
+        }
+
+        @Bean
+        SmartInitializingSingleton dynamoSessionRegistryCheck(ObjectProvider<SessionRegistry> registries) {
+            return () -> registries.stream()
+                    .filter(SessionRegistryImpl.class::isInstance)
+                    .forEach(registry -> LoggerFactory.getLogger(Security.class)
+                            .warn("A SessionRegistryImpl misses logouts and other instances: remove that bean"));
+        }
     }
 
     /** Adds the packages of the application to the configured patterns. */

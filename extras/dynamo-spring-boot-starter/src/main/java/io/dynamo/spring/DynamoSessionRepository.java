@@ -1,11 +1,14 @@
 package io.dynamo.spring;
 
+import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import jakarta.servlet.http.HttpSession;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,14 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.convert.ConversionException;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.SessionIdGenerator;
-import org.springframework.session.SessionRepository;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Keeps each session as a document, so that the changes of parallel requests merge. A session ends by a mark in its
  * document, because a delete would lose to a concurrent save (ADR 0048).
  */
-final class DynamoSessionRepository implements SessionRepository<DynamoSession> {
+final class DynamoSessionRepository implements FindByIndexNameSessionRepository<DynamoSession> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamoSessionRepository.class);
 
     /** Marks a logout. */
@@ -35,9 +40,6 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
 
     /** Stores allow no longer lifetime, and applications say "for ever" with {@code Integer.MAX_VALUE} seconds. */
     private static final int LIFETIME_DAYS_MAX = 3_600;
-
-    /** Ids come from cookies. A longer one might not be a valid key. */
-    private static final int ID_LENGTH_MAX = 256;
 
     private final Store<Document> store;
     private final AttributeCodec codec;
@@ -61,19 +63,47 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     @Override
     public DynamoSession createSession() {
         Instant now = clock.instant();
-        return new DynamoSession(null, new SessionState(now, now, defaultTimeout, Map.of()), codec, ids, clock);
+        return new DynamoSession(null, new SessionState(now, now, defaultTimeout, "", Map.of()), codec, ids, clock);
     }
 
     @Override
     public @Nullable DynamoSession findById(String id) {
-        if (id.isEmpty() || id.length() > ID_LENGTH_MAX) {
-            return null;
+        return session(id, store.get(SessionIds.key(id)).value());
+    }
+
+    /** Only the session of the current request has its id. The others have handles, because no id is stored. */
+    @Override
+    public Map<String, DynamoSession> findByIndexNameAndIndexValue(String indexName, String user) {
+        Map<String, DynamoSession> sessions = new LinkedHashMap<>();
+        if (!PRINCIPAL_NAME_INDEX_NAME.equals(indexName)) {
+            return sessions;
         }
+        String group = "{" + SessionIds.hash(user) + "}";
+        for (String entry : store.scan(group).map(Entry::key).toList()) {
+            String key = entry.substring(group.length(), entry.indexOf('/'));
+            String id =
+                    currentId().filter(own -> SessionIds.key(own).equals(key)).orElse(SessionIds.handle(key));
+            Optional<Document> document = store.get(key).value();
+            DynamoSession session = session(id, document);
+            if (session != null && session.user().equals(Optional.of(user))) {
+                sessions.put(id, session);
+            } else if (document.filter(DynamoSessionRepository::isMarked).isPresent()) {
+                store.delete(entry);
+            }
+        }
+        return sessions;
+    }
+
+    private static Optional<String> currentId() {
+        return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                ? Optional.ofNullable(current.getRequest().getSession(false)).map(HttpSession::getId)
+                : Optional.empty();
+    }
+
+    private @Nullable DynamoSession session(String id, Optional<Document> document) {
         try {
-            return store.get(id)
-                    .value()
-                    .flatMap(DynamoSessionRepository::unmarked)
-                    .map(state -> new DynamoSession(id, state, codec, ids, clock))
+            return document.flatMap(DynamoSessionRepository::unmarked)
+                    .map(state -> new DynamoSession(id, state.revealing(id), codec, ids, clock))
                     .filter(session -> !session.isExpired())
                     .orElse(null);
         } catch (ConversionException e) {
@@ -94,7 +124,7 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
         } else if (!formerId.equals(id)) {
             create(id, handOver(formerId).orElseGet(before::withoutAttributes).with(before, after));
         } else if (!after.equals(before)) {
-            change(id, before, after);
+            change(SessionIds.key(id), before.hiding(id), after.hiding(id));
         }
         session.markSaved(after);
     }
@@ -102,7 +132,7 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     @Override
     public void deleteById(String id) {
         mark(
-                id,
+                SessionIds.key(id),
                 document -> SessionState.in(document)
                         .map(state -> state.withoutAttributes().writeTo(document))
                         .orElse(document)
@@ -110,18 +140,40 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     }
 
     private void create(String id, SessionState state) {
-        write(id, state.timeout(), absent -> Optional.of(state.writeTo(Document.EMPTY)));
+        String key = SessionIds.key(id);
+        index(key, state);
+        write(key, state.timeout(), absent -> Optional.of(state.hiding(id).writeTo(Document.EMPTY)));
     }
 
-    private void change(String id, SessionState before, SessionState after) {
-        write(
-                id,
+    private void change(String key, SessionState before, SessionState after) {
+        if (!after.sharesIndexEntry(before)) {
+            index(key, after);
+        }
+        Optional<Document> written = write(
+                key,
                 after.timeout(),
                 found -> found.map(document -> unmarked(document)
                         .map(state -> state.with(before, after).writeTo(document))
                         .orElse(document)));
-        if (!after.timeout().equals(before.timeout())) {
-            mergeVersions(id);
+        if (!after.timeout().equals(before.timeout()) || !after.user().equals(before.user())) {
+            written = mergeVersions(key);
+        }
+        written.flatMap(DynamoSessionRepository::unmarked)
+                .filter(merged -> !merged.sharesIndexEntry(after))
+                .ifPresent(merged -> index(key, merged));
+    }
+
+    /**
+     * Lists a session under its user, before the session is written: a failure must not leave a login that cannot be found.
+     * Each timeout has its own entry, so that a slow request cannot shorten the life of another.
+     */
+    private void index(String key, SessionState state) {
+        if (!state.user().isEmpty()) {
+            String entry = "{" + state.user() + "}" + key + "/" + state.timeout();
+            store.update(
+                    entry,
+                    any -> Optional.of(Document.EMPTY),
+                    expiry(state.timeout().multipliedBy(2)));
         }
     }
 
@@ -129,33 +181,35 @@ final class DynamoSessionRepository implements SessionRepository<DynamoSession> 
     private Optional<SessionState> handOver(String formerId) {
         String successor = "\"" + UUID.randomUUID() + "\"";
         return mark(
-                        formerId,
+                        SessionIds.key(formerId),
                         document -> document.get(SUCCESSOR).isPresent() ? document : document.set(SUCCESSOR, successor))
                 .filter(document -> document.get(REVOKED).isEmpty())
                 .filter(document -> document.get(SUCCESSOR).equals(Optional.of(successor)))
-                .flatMap(SessionState::in);
+                .flatMap(SessionState::in)
+                .map(state -> state.revealing(formerId));
     }
 
     /** Writes even if it finds no session: the replicas that have it may be out of reach. */
-    private Optional<Document> mark(String id, UnaryOperator<Document> mark) {
-        write(id, markedLife(defaultTimeout), found -> Optional.of(mark.apply(found.orElse(Document.EMPTY))));
-        return mergeVersions(id);
+    private Optional<Document> mark(String key, UnaryOperator<Document> mark) {
+        write(key, markedLife(defaultTimeout), found -> Optional.of(mark.apply(found.orElse(Document.EMPTY))));
+        return mergeVersions(key);
     }
 
     /** Updates a document and renews its lifetime. Does so again if its content turns out to need another one. */
-    private void write(String id, Duration life, UnaryOperator<Optional<Document>> change) {
-        store.update(id, change, expiry(life))
-                .flatMap(DynamoSessionRepository::life)
+    private Optional<Document> write(String key, Duration life, UnaryOperator<Optional<Document>> change) {
+        Optional<Document> written = store.update(key, change, expiry(life));
+        written.flatMap(DynamoSessionRepository::life)
                 .filter(needed -> !needed.equals(life))
-                .ifPresent(needed -> store.update(id, UnaryOperator.identity(), expiry(needed)));
+                .ifPresent(needed -> store.update(key, UnaryOperator.identity(), expiry(needed)));
+        return written;
     }
 
     /**
      * Concurrent versions expire one by one, so a version with a longer timeout would outlive a mark. Of two writers that
      * call this, at least one finds both versions, and merges them under the later expiry.
      */
-    private Optional<Document> mergeVersions(String id) {
-        return store.update(id, UnaryOperator.identity());
+    private Optional<Document> mergeVersions(String key) {
+        return store.update(key, UnaryOperator.identity());
     }
 
     private static boolean isMarked(Document document) {

@@ -11,12 +11,14 @@ import java.util.Optional;
  * The content of a session, and its place in a document.
  *
  * @param timeout how long the session lives after an access; negative for ever
+ * @param user the hash of the name under which the session is indexed; empty for none
  * @param attributes the encoded values by name
  */
-record SessionState(Instant created, Instant accessed, Duration timeout, Map<String, String> attributes) {
+record SessionState(Instant created, Instant accessed, Duration timeout, String user, Map<String, String> attributes) {
     private static final String CREATED = "/created";
     private static final String ACCESSED = "/accessed";
     private static final String TIMEOUT = "/timeout";
+    private static final String USER = "/user";
     private static final String ATTRIBUTES = "/attributes";
 
     /** Returns the state in a document; empty if the document has no creation time, and so holds no session. */
@@ -30,11 +32,36 @@ record SessionState(Instant created, Instant accessed, Duration timeout, Map<Str
                         Instant.parse(created),
                         Instant.parse(text(document, ACCESSED).orElseThrow()),
                         Duration.parse(text(document, TIMEOUT).orElseThrow()),
+                        text(document, USER).orElse(""),
                         attributes));
     }
 
     SessionState withoutAttributes() {
-        return new SessionState(created, accessed, timeout, Map.of());
+        return new SessionState(created, accessed, timeout, user, Map.of());
+    }
+
+    /** Returns the state to store. Spring copies the id into saved requests and the details of a login. */
+    SessionState hiding(String id) {
+        return masked(id, true);
+    }
+
+    SessionState revealing(String id) {
+        return masked(id, false);
+    }
+
+    private SessionState masked(String id, boolean isHiding) {
+        Map<String, String> masked = new LinkedHashMap<>();
+        attributes.forEach((name, value) ->
+                masked.put(SessionIds.mask(name, id, isHiding), SessionIds.maskEncoded(value, id, isHiding)));
+        return new SessionState(created, accessed, timeout, user, masked);
+    }
+
+    /** An entry of the index lives for two timeouts, and is renewed once in each period of one timeout. */
+    boolean sharesIndexEntry(SessionState other) {
+        long period = timeout.isNegative() ? Long.MAX_VALUE : Math.max(1, timeout.toSeconds());
+        return user.equals(other.user)
+                && timeout.equals(other.timeout)
+                && accessed.getEpochSecond() / period == other.accessed.getEpochSecond() / period;
     }
 
     /** Returns this state with the changes that one request has made, from {@code before} to {@code after}. */
@@ -50,6 +77,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, Map<Str
                 created,
                 after.accessed.isAfter(accessed) ? after.accessed : accessed,
                 after.timeout.equals(before.timeout) ? timeout : after.timeout,
+                after.user.equals(before.user) ? user : after.user,
                 changed);
     }
 
@@ -58,6 +86,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, Map<Str
         document = set(document, CREATED, created);
         document = set(document, ACCESSED, accessed);
         document = set(document, TIMEOUT, timeout);
+        document = set(document, USER, user);
         for (String name : document.children(ATTRIBUTES)) {
             if (!attributes.containsKey(name)) {
                 document = document.remove(Document.path(ATTRIBUTES, name));

@@ -2,6 +2,9 @@ package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
@@ -9,6 +12,7 @@ import java.awt.Point;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -16,6 +20,8 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.core.session.SessionRegistryImpl;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
@@ -39,7 +45,9 @@ class DynamoSessionAutoConfigurationTest {
                     DynamoSession session = saved(context, new Point(1, 2));
 
                     assertThat(session.getMaxInactiveInterval()).hasMinutes(5);
-                    assertThat(store(context, "logins").get(session.getId()).expiresAt())
+                    assertThat(store(context, "logins")
+                                    .get(SessionIds.key(session.getId()))
+                                    .expiresAt())
                             .isPresent();
                 });
     }
@@ -84,6 +92,19 @@ class DynamoSessionAutoConfigurationTest {
         application
                 .withClassLoader(new FilteredClassLoader("org.springframework.session"))
                 .run(context -> assertThat(context).hasSingleBean(Dynamo.class).doesNotHaveBean("sessionRepository"));
+    }
+
+    @Test
+    void registryInMemory_isKept_withAWarning() {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        ((Logger) LoggerFactory.getLogger(DynamoSessionAutoConfiguration.Security.class)).addAppender(log);
+
+        application
+                .withBean(SessionRegistryImpl.class, SessionRegistryImpl::new)
+                .run(context -> assertThat(context).hasSingleBean(SessionRegistry.class));
+
+        assertThat(log.list.toString()).contains("SessionRegistryImpl misses logouts");
     }
 
     private static DynamoSession saved(ApplicationContext context, Object value) {

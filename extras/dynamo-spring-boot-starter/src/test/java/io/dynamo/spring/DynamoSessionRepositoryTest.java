@@ -27,6 +27,7 @@ import org.springframework.session.UuidSessionIdGenerator;
 class DynamoSessionRepositoryTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final Duration MONTH = Duration.ofDays(30);
+    private static final String PRINCIPAL = DynamoSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
     private final LocalCluster cluster =
             DynamoNode.local(3, DynamoConfig.empty().with("request.timeout", "10s"));
@@ -36,6 +37,7 @@ class DynamoSessionRepositoryTest {
     private final DynamoSessionRepository a = repository(racing(store("a")), "");
     private final DynamoSessionRepository b = repository(store("b"), "");
     private final String id = logIn();
+    private final String key = SessionIds.key(id);
 
     record Secret(String text) implements java.io.Serializable {}
 
@@ -88,10 +90,10 @@ class DynamoSessionRepositoryTest {
         a.save(slow);
 
         assertThat(b.findById(id)).isNull();
-        assertThat(store.get(id).siblings())
+        assertThat(store.get(key).siblings())
                 .as("no version can outlive the mark")
                 .hasSize(1);
-        assertThat(store.get(id).value().orElseThrow().children("/attributes")).doesNotContain("user");
+        assertThat(store.get(key).value().orElseThrow().children("/attributes")).doesNotContain("user");
     }
 
     @Test
@@ -100,8 +102,8 @@ class DynamoSessionRepositoryTest {
         a.deleteById(id);
 
         assertThat(b.findById(id)).isNull();
-        assertThat(store.get(id).siblings()).hasSize(1);
-        assertThat(store.get(id).expiresAt().orElseThrow()).isAfter(now.plus(MONTH));
+        assertThat(store.get(key).siblings()).hasSize(1);
+        assertThat(store.get(key).expiresAt().orElseThrow()).isAfter(now.plus(MONTH));
     }
 
     @Test
@@ -158,12 +160,12 @@ class DynamoSessionRepositoryTest {
     @Test
     void save_afterTheDocumentHasGone_doesNotBringItBack() {
         DynamoSession slow = a.findById(id);
-        store.delete(id);
+        store.delete(key);
 
         slow.setAttribute("theme", "dark");
         a.save(slow);
 
-        assertThat(store.get(id).value()).isEmpty();
+        assertThat(store.get(key).value()).isEmpty();
     }
 
     @Test
@@ -180,7 +182,7 @@ class DynamoSessionRepositoryTest {
         assertThat(b.findById(id))
                 .returns(now.plusSeconds(5), DynamoSession::getLastAccessedTime)
                 .returns(MONTH, DynamoSession::getMaxInactiveInterval);
-        assertThat(store.get(id).expiresAt().orElseThrow()).isAfter(now.plus(MONTH));
+        assertThat(store.get(key).expiresAt().orElseThrow()).isAfter(now.plus(MONTH));
     }
 
     @ParameterizedTest
@@ -190,7 +192,7 @@ class DynamoSessionRepositoryTest {
         now = now.plus(MONTH);
 
         assertThat(b.findById(id)).isNotNull();
-        assertThat(store.get(id).expiresAt()).isEmpty();
+        assertThat(store.get(key).expiresAt()).isEmpty();
     }
 
     @Test
@@ -212,6 +214,50 @@ class DynamoSessionRepositoryTest {
         request(lenient, setSecret);
         assertThat(lenient.findById(id)).isNotNull();
         assertThat(a.findById(id)).isNull();
+    }
+
+    @Test
+    void id_inAnAttribute_isReadOnlyByItsHolder_alsoAfterAChangeOfId() {
+        request(a, session -> {
+            session.setAttribute(PRINCIPAL, "alice");
+            session.setAttribute("cart of " + id, List.of(id));
+        });
+        DynamoSession found = b.findByPrincipalName("alice").values().iterator().next();
+        assertThat(found.getId() + attributes(found.getId()))
+                .contains("cart of")
+                .doesNotContain(id);
+        assertThatThrownBy(() -> found.setLastAccessedTime(now)).hasMessageContaining("handle");
+
+        DynamoSession login = a.findById(id);
+        String next = login.changeSessionId();
+        a.save(login);
+
+        assertThat(attributes(next)).containsEntry("cart of " + id, List.of(id));
+        assertThat(b.findByPrincipalName("alice")).hasSize(1);
+    }
+
+    @Test
+    void index_followsTheUser_andForgetsALogout() {
+        request(a, session -> session.setAttribute(PRINCIPAL, "alice"));
+        request(a, session -> session.setAttribute(PRINCIPAL, "{bob}/"));
+        assertThat(b.findByPrincipalName("alice")).isEmpty();
+
+        b.findByPrincipalName("{bob}/").keySet().forEach(a::deleteById);
+
+        assertThat(b.findById(id)).isNull();
+        assertThat(b.findByPrincipalName("{bob}/")).isEmpty();
+        assertThat(store.scan("{" + SessionIds.hash("{bob}/") + "}")).isEmpty();
+    }
+
+    @Test
+    void login_besideARequestThatLengthensTheTimeout_isIndexedForThatLong() {
+        race = () -> request(b, session -> session.setMaxInactiveInterval(MONTH));
+        request(a, session -> session.setAttribute(PRINCIPAL, "alice"));
+
+        assertThat(store.scan("{" + SessionIds.hash("alice") + "}"))
+                .anyMatch(entry ->
+                        store.get(entry.key()).expiresAt().orElseThrow().isAfter(now.plus(MONTH)));
+        assertThat(b.findByPrincipalName("alice")).hasSize(1);
     }
 
     private String logIn() {

@@ -39,7 +39,7 @@ class SessionsSimTest {
                 .mapToObj(i -> "id-" + i)
                 .filter(key -> cluster.node("a")
                         .inspect()
-                        .place("sessions", key)
+                        .place("sessions", SessionIds.key(key))
                         .preferenceList()
                         .subList(0, 3)
                         .containsAll(List.of("a", "d", "e")))
@@ -78,7 +78,9 @@ class SessionsSimTest {
             assertThat(left.findById(id)).isNull();
             pass(Duration.ofSeconds(20));
         }
-        assertThat(store("c").get(id).value()).as("the document has expired").isEmpty();
+        assertThat(store("c").get(SessionIds.key(id)).value())
+                .as("the document has expired")
+                .isEmpty();
     }
 
     @Test
@@ -89,7 +91,9 @@ class SessionsSimTest {
         right.deleteById(id);
 
         assertThat(left.findById(id)).as("with a sloppy quorum").isNotNull();
-        assertThatThrownBy(() -> strictLeft.findById(id)).isInstanceOf(QuorumException.class);
+        assertThatThrownBy(() -> strictLeft.findById(id))
+                .isInstanceOf(QuorumException.class)
+                .hasMessageNotContaining(id);
     }
 
     @Test
@@ -101,7 +105,21 @@ class SessionsSimTest {
 
         pass(TIMEOUT.plusMinutes(1));
 
-        assertThat(store("c").get(id).value()).isEmpty();
+        assertThat(store("c").get(SessionIds.key(id)).value()).isEmpty();
+    }
+
+    @Test
+    void indexEntry_livesWhileItsSessionIsUsed_andThenExpires() {
+        String entry = "{" + SessionIds.hash("set") + "}" + SessionIds.key(id) + "/" + TIMEOUT;
+        for (int i = 0; i < 3; i++) {
+            request(right, DynamoSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
+            pass(TIMEOUT.minusSeconds(5));
+            assertThat(store("c").get(entry).value()).isPresent();
+        }
+
+        pass(TIMEOUT.plusSeconds(70));
+
+        assertThat(store("c").get(entry).value()).isEmpty();
     }
 
     private void request(DynamoSessionRepository instance, String attribute) {

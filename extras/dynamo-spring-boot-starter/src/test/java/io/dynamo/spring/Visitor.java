@@ -2,6 +2,7 @@ package io.dynamo.spring;
 
 import io.dynamo.testkit.ChildProcess;
 import java.net.CookieManager;
+import java.net.HttpCookie;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,6 +18,15 @@ final class Visitor {
             .version(HttpClient.Version.HTTP_1_1)
             .cookieHandler(cookies)
             .build();
+
+    static Visitor withSession(String value) {
+        HttpCookie cookie = new HttpCookie("SESSION", value);
+        cookie.setPath("/");
+        cookie.setVersion(0);
+        Visitor visitor = new Visitor();
+        visitor.cookies.getCookieStore().add(URI.create("http://127.0.0.1"), cookie);
+        return visitor;
+    }
 
     /** Returns a visitor who has stolen the current cookies. */
     Visitor copy() {
