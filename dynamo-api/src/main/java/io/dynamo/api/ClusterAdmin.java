@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
  * node.admin().plan(MemberChange.leave("d")).toCompletableFuture().join();     // what would move
  * node.admin().change(MemberChange.leave("d")).toCompletableFuture().join();   // returns when d may be stopped
  * node.admin().change(new StoreQuorum("cart", 3, 2, 2));                       // N = 3, R = 2, W = 2 on all nodes
+ * node.admin().change(StoreDrop.of("cart-copy").forced());                     // deletes a store
  * }</pre>
  *
  * <p>Thread: any.
@@ -55,7 +56,7 @@ public interface ClusterAdmin {
      * Changes the cluster. Clients can read and write throughout. Repeating a command waits for the same change to
      * finish. A join begins when the new node is opened, with its own weight and zone; this method waits up to ten
      * minutes for it. A change whose plan lists consequences is refused. A departure can be
-     * {@linkplain MemberChange#forced forced}.
+     * {@linkplain MemberChange#forced forced}, and a {@link StoreDrop} must be.
      *
      * @return completes when all data has moved and all members that are up know the result. Completed exceptionally
      *     with an {@link IllegalArgumentException} if the change is not possible, or refused; with a
@@ -77,7 +78,8 @@ public interface ClusterAdmin {
      *     each other store
      * @param waitsFor the ids of the members that hold up the change: those that are down, or else those that still
      *     copy data or hand it off
-     * @param consequences the harm that a departure or a larger N would do, one sentence each; only a plan has any
+     * @param consequences the harm that a departure, a larger N or a drop would do, one sentence each;
+     *     only a plan has any
      */
     record Membership(
             long number,

@@ -1,4 +1,4 @@
 package io.dynamo.api;
 
-/** A change of the running cluster, for {@link ClusterAdmin}: of its members, or of the replicas of a store. */
-public sealed interface ClusterChange permits MemberChange, StoreQuorum {}
+/** A change of the running cluster, for {@link ClusterAdmin}: of its members, or of a store. */
+public sealed interface ClusterChange permits MemberChange, StoreQuorum, StoreDrop {}

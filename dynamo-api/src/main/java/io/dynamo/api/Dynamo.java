@@ -17,7 +17,8 @@ public interface Dynamo extends AutoCloseable {
      * Only {@link Codec#bytes()} without a merge function, as tools use it, may be open beside another codec.
      *
      * @param name any name; the configuration need not mention it
-     * @throws IllegalStateException if the store was opened before with another codec or reconciler
+     * @throws IllegalStateException if the store was opened before with another codec or reconciler, and not
+     *     dropped since
      * @throws IllegalArgumentException if the name is not valid, or if the cluster has defined the store with
      *     another mode or N than the reconciler or this node's configuration has
      */

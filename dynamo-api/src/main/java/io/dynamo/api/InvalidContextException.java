@@ -2,7 +2,8 @@ package io.dynamo.api;
 
 /**
  * Thrown when a context is malformed, too long, altered, or was created for another cluster, store or key (Dynamo
- * §4.1). Nothing was written. Read the key again and use the context of that read.
+ * §4.1), or before its store was dropped. Nothing was written.
+ * Read the key again and use the context of that read.
  */
 public final class InvalidContextException extends DynamoException {
 

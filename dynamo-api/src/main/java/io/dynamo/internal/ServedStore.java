@@ -12,6 +12,11 @@ import java.util.function.Supplier;
 record ServedStore(Stores stores, ByteStore bytes, String name, Executor answers) implements ByteStore {
 
     @Override
+    public long generation() {
+        return bytes.generation();
+    }
+
+    @Override
     public long timeoutNanos(RequestOptions options, boolean isWrite) {
         return bytes.timeoutNanos(options, isWrite);
     }

@@ -65,10 +65,15 @@ public final class Stores {
         boolean isRaw = codec == Codec.bytes() && (mode == StoreMode.LWW || reconciler == Reconciler.<V>siblings());
         String handle = isRaw ? name + "/" + mode : name;
         TypedStore<?> store = opened.get(handle);
-        if (store == null) {
+        if (store == null || store.codec != codec || store.reconciler != reconciler) {
             // A client waits for a node here, so the map must not be locked.
             ByteStore bytes = byName.apply(name, mode);
-            store = opened.computeIfAbsent(handle, ignored -> new TypedStore<>(this, bytes, name, codec, reconciler));
+            // A store that was dropped since may have another codec and reconciler.
+            store = opened.compute(
+                    handle,
+                    (same, known) -> known != null && known.bytes.generation() >= bytes.generation()
+                            ? known
+                            : new TypedStore<>(this, bytes, name, codec, reconciler));
         }
         if (store.codec != codec || store.reconciler != reconciler) {
             throw new IllegalStateException("store " + name

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ByteStore {
 
+    /** {@return the generation of the store when this object was created; it grows each time the store is dropped} */
+    default long generation() {
+        return 0;
+    }
+
     /**
      * Returns how long an operation may take.
      *

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the requests of one store to the nodes of a remote cluster. Thread: any. */
-record RemoteByteStore(Connection connection, String store, Mode mode) implements ByteStore {
+record RemoteByteStore(Connection connection, String store, Mode mode, long generation) implements ByteStore {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
 
@@ -43,12 +43,15 @@ record RemoteByteStore(Connection connection, String store, Mode mode) implement
                 .setStore(store)
                 .setMode(ApiMapper.mode(mode))
                 .build();
+        long generation = 0;
         try {
-            connection.call("open " + store, KeyValueGrpc.getOpenMethod(), request);
+            generation = connection
+                    .call("open " + store, KeyValueGrpc.getOpenMethod(), request)
+                    .getGeneration();
         } catch (DynamoException e) {
             LOG.warn("no node has checked the mode of store {}, so its first request will: {}", store, e.getMessage());
         }
-        return new RemoteByteStore(connection, store, request.getMode());
+        return new RemoteByteStore(connection, store, request.getMode(), generation);
     }
 
     @Override

@@ -102,7 +102,8 @@ final class Exchange {
     /** Sends the roots. */
     void start(Mode mode) {
         Map<String, MerkleTree> own = antiEntropy.treeScheduler.ready(partition);
-        if (own == null) {
+        // A record of a store that is being dropped could arrive when the store is open again.
+        if (own == null || !antiEntropy.services.node().stores().dropping().isEmpty()) {
             end(State.BUSY, 0);
             return;
         }

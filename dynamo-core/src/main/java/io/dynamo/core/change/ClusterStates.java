@@ -10,6 +10,7 @@ import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.link.MembershipRoutingTable;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -88,6 +90,7 @@ public final class ClusterStates {
         this.wasRemoved = meta.contains(MetaKey.REMOVED);
         this.current = stored;
         this.latest = current;
+        services.stores().follow(stored.owners(), true);
     }
 
     /** Returns the state that this node uses. */
@@ -111,12 +114,17 @@ public final class ClusterStates {
      */
     public boolean hasSettledSince(long number) {
         ClusterState state = current;
+        return state.number() >= number && state.phase() == Phase.STABLE && isInUse(state.number());
+    }
+
+    /** Returns whether all members that are up use the state with the given number, or a later one. */
+    public boolean isInUse(long number) {
+        ClusterState state = current;
         return state.number() >= number
-                && state.phase() == Phase.STABLE
                 && state.currentIds().stream()
                         .map(links::get)
-                        .allMatch(link -> link != null
-                                && (link.isSelf() || !link.isLinked() || link.clusterState() >= state.number()));
+                        .allMatch(link ->
+                                link != null && (link.isSelf() || !link.isLinked() || link.clusterState() >= number));
     }
 
     /** Returns the name of the cluster with its id. */
@@ -346,9 +354,21 @@ public final class ClusterStates {
             return;
         }
         isBusy = true;
+        // A stored state proves that the stores it drops are gone from this disk. After a crash the deletion is
+        // repeated.
+        Set<String> dropped = services.stores().beginDrop(next.owners());
+        if (dropped.isEmpty()) {
+            store(next);
+        } else {
+            LOG.warn("node {}: deletes the dropped stores {}", id, dropped);
+            lanes.drop(dropped, () -> services.control().execute(() -> store(next)));
+        }
+    }
+
+    private void store(ClusterState next) {
         meta.sync(StoredClusterState.put(next), () -> moveLanes(next), failure -> {
             isBusy = false;
-            LOG.warn("node {}: cannot store {}, will try again: {}", id, next, failure.getMessage());
+            LOG.warn("node {}: cannot store {}, will try again: {}", services.id(), next, failure.getMessage());
         });
     }
 
@@ -368,6 +388,8 @@ public final class ClusterStates {
         String id = services.id();
         boolean hasMoved = current.phase() != Phase.STABLE || next.number() > current.number() + 1;
         all.use(table);
+        long linked = Arrays.stream(table.members()).filter(Peer::isLinked).count();
+        services.stores().follow(next.owners(), 2 * linked <= table.members().length);
         copy(next);
         current = next;
         LOG.info("node {}: {}", id, next);

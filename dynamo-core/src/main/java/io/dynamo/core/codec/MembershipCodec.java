@@ -204,6 +204,7 @@ final class MembershipCodec {
                 .forEach((name, store) -> out.addStores(Wire.StoreDefinition.newBuilder()
                         .setName(name)
                         .setMode(MODES.indexOf(store.mode()))
+                        .setGeneration(store.generation())
                         .setN(store.n())));
         Address address = handshake.address();
         if (address != null) {
@@ -246,7 +247,9 @@ final class MembershipCodec {
             if (Integer.compareUnsigned(store.getMode(), MODES.size()) >= 0) {
                 throw new IllegalArgumentException("mode " + store.getMode() + "; allowed: 0 to " + (MODES.size() - 1));
             }
-            stores.put(store.getName(), new StoreDefinition(MODES.get(store.getMode()), store.getN()));
+            stores.put(
+                    store.getName(),
+                    new StoreDefinition(MODES.get(store.getMode()), store.getN(), store.getGeneration()));
         }
         return stores;
     }

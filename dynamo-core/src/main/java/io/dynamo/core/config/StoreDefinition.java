@@ -6,8 +6,9 @@ import io.dynamo.api.StoreMode;
  * The part of a store's settings that all nodes share (ADR 0044). Either half may still be open.
  *
  * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
+ * @param generation the number of the cluster state that dropped the store last; 0 if none did
  */
-public record StoreDefinition(StoreMode mode, int n) {
+public record StoreDefinition(StoreMode mode, int n, long generation) {
 
     public static final int UNDECIDED_N = 0;
 
@@ -23,25 +24,41 @@ public record StoreDefinition(StoreMode mode, int n) {
         }
     }
 
+    public StoreDefinition(StoreMode mode, int n) {
+        this(mode, n, 0);
+    }
+
+    /** Returns whether nothing is decided, as after a drop. */
+    public boolean isEmpty() {
+        return mode == StoreMode.UNDECIDED && n == UNDECIDED_N;
+    }
+
     public boolean hasOwnN() {
         return n != UNDECIDED_N && n != DEFAULT_N;
     }
 
     /** Fills what is still open from another definition. */
     public StoreDefinition orElse(StoreDefinition other) {
-        return new StoreDefinition(mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n);
+        return new StoreDefinition(
+                mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation);
     }
 
     /** Leaves open what would win a merge against an established definition. */
     public StoreDefinition yielding() {
-        return new StoreDefinition(mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N);
+        return new StoreDefinition(
+                mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation);
     }
 
     /**
      * Merges two definitions that were made without knowing of each other; the order does not matter. Siblings win, as
      * they hide no write. The default N wins, as the data is there already; otherwise the larger N does.
+     * Nothing of an earlier generation counts.
      */
     public StoreDefinition merge(StoreDefinition other) {
-        return new StoreDefinition(mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n));
+        if (generation != other.generation) {
+            return generation > other.generation ? this : other;
+        }
+        return new StoreDefinition(
+                mode.compareTo(other.mode) < 0 ? other.mode : mode, Math.max(n, other.n), generation);
     }
 }

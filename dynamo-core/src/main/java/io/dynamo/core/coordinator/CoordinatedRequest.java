@@ -6,6 +6,7 @@ import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequest;
+import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import java.util.List;
@@ -18,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 abstract class CoordinatedRequest extends PendingRequest {
 
     final Coordinator home;
+    final StorePolicy store;
     /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
 
-    CoordinatedRequest(Coordinator home, long timeoutNanos, @Nullable TraceRecorder recorder) {
+    CoordinatedRequest(Coordinator home, StorePolicy store, long timeoutNanos, @Nullable TraceRecorder recorder) {
         super(home.requests(), timeoutNanos);
         this.home = home;
+        this.store = store;
         this.recorder = recorder;
     }
 

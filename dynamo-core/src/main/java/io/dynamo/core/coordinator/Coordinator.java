@@ -33,6 +33,7 @@ import io.dynamo.spi.StorageException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ public final class Coordinator {
      * @param result completed on this lane
      */
     public void get(StorePolicy store, StoredKey key, ReadPlan plan, CompletableFuture<CoordinatedRead> result) {
-        if (refuses(result)) {
+        if (refuses(key.store(), result)) {
             return;
         }
         ReadRequest read = new ReadRequest(this, store, key, plan, result);
@@ -96,7 +97,7 @@ public final class Coordinator {
      * @param result completed on this lane
      */
     public void getComplete(StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
-        if (!refuses(result)) {
+        if (!refuses(key.store(), result)) {
             new CompleteReadRequest(this, key, timeoutNanos, result).start();
         }
     }
@@ -144,7 +145,7 @@ public final class Coordinator {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
         CompletableFuture<CoordinatedWrite> reported = RetryOutcomes.unknownOnFailure(command, result);
-        if (refuses(reported)) {
+        if (refuses(key.store(), reported)) {
             return;
         }
         boolean isOwner = owners().owns(key);
@@ -188,7 +189,7 @@ public final class Coordinator {
             return true;
         }
         var unused = result.whenComplete((done, failure) -> limit.leave());
-        if (!refuses(reported)) {
+        if (!refuses(key.store(), reported)) {
             coordinate(store, key, command, plan, reported);
         }
         return true;
@@ -201,7 +202,7 @@ public final class Coordinator {
      * @param result completed on this lane
      */
     public void scan(StorePolicy store, ScanRequest request, ReadPlan plan, CompletableFuture<PartitionPage> result) {
-        if (!refuses(result)) {
+        if (!refuses(store.name(), result)) {
             PageRequest page = new PageRequest(this, store, request, plan, result);
             page.start(plan.askAll() ? page.targetCount() : plan.r());
         }
@@ -236,6 +237,16 @@ public final class Coordinator {
         requests.forEach(PendingRequest::onClose);
     }
 
+    /** Ends the pending requests of stores that are being dropped, as they could send old records later. */
+    public void abort(Set<String> stores) {
+        beginPaced();
+        requests.forEach(request -> {
+            if (request instanceof CoordinatedRequest own && stores.contains(own.store.name())) {
+                own.onClose();
+            }
+        });
+    }
+
     /** Reads a page of a scan from the records of this node. */
     public void readPage(ScanRequest request, LocalPage.Answer answer) {
         LocalPage.read(services, request, answer);
@@ -249,6 +260,9 @@ public final class Coordinator {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
         attempt(key, result, () -> {
+            if (isDropping(key.store())) {
+                throw dropped(key.store());
+            }
             refuseOldWriteId(command);
             Replica.Remembered earlier =
                     command.attempt() == Attempt.ANONYMOUS ? null : replica.remembered(key, command.id());
@@ -386,7 +400,20 @@ public final class Coordinator {
         }
     }
 
-    private boolean refuses(CompletableFuture<?> result) {
+    private boolean isDropping(String store) {
+        return services.node().stores().dropping().contains(store);
+    }
+
+    /** Returns the failure of a request that has met the drop of its store. */
+    public static DynamoException dropped(String store) {
+        return new OverloadedException("store " + store + " is being dropped: retry later", OperationLimit.RETRY_AFTER);
+    }
+
+    private boolean refuses(String store, CompletableFuture<?> result) {
+        if (isDropping(store)) {
+            result.completeExceptionally(dropped(store));
+            return true;
+        }
         if (isClosed) {
             result.completeExceptionally(new UnavailableException("node " + self().id() + " is closed"));
             return true;

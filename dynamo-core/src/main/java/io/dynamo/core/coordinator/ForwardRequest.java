@@ -40,7 +40,6 @@ final class ForwardRequest extends CoordinatedRequest {
 
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final StorePolicy store;
     private final StoredKey key;
     private final WriteCommand command;
     private final WritePlan plan;
@@ -70,8 +69,7 @@ final class ForwardRequest extends CoordinatedRequest {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             Peer[] coordinators) {
-        super(home, plan.timeoutNanos(), TraceRecorder.of(home, key, plan.trace()));
-        this.store = store;
+        super(home, store, plan.timeoutNanos(), TraceRecorder.of(home, key, plan.trace()));
         this.key = key;
         this.command = command;
         this.plan = plan;
@@ -358,7 +356,7 @@ final class ForwardRequest extends CoordinatedRequest {
 
     @Override
     public void onClose() {
-        end(unconfirmed(" before this node was closed", Outcome.UNKNOWN));
+        end(unconfirmed(" before this node was closed, or the store dropped", Outcome.UNKNOWN));
     }
 
     private void end(DynamoException failure) {

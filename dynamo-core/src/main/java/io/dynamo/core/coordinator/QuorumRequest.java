@@ -35,7 +35,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Waits for late answers end at multiples of this, so that many requests share one timer. */
     private static final long STRAGGLERS_END_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    final StorePolicy store;
     final int partition;
     final List<ReplicaCall> calls = new ArrayList<>(3);
     final int required;
@@ -58,8 +57,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             Needs needs,
             long timeoutNanos,
             @Nullable TraceRecorder recorder) {
-        super(home, timeoutNanos, recorder);
-        this.store = store;
+        super(home, store, timeoutNanos, recorder);
         this.partition = partition;
         this.required = needs.all();
         this.requiredOwners = needs.owners();

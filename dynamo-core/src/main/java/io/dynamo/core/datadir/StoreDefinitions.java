@@ -7,11 +7,14 @@ import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.spi.NodeRuntime;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,9 @@ public final class StoreDefinitions {
     private final AtomicLong digest = new AtomicLong();
     // Until it has heard a member, this node may lack the definition of a store that is in use.
     private volatile boolean isInformed;
+    // The generations of the data on this node. A definition may be ahead, as it can arrive before the cluster state.
+    private volatile Map<String, Long> generations = Collections.emptyMap();
+    private volatile Set<String> dropping = Collections.emptySet();
     private volatile BiConsumer<String, StoreDefinition> onDefined = (name, definition) -> {};
 
     /**
@@ -56,7 +62,9 @@ public final class StoreDefinitions {
         this.meta = meta;
         for (String key : meta.getAll(MetaKey.STORE).keySet()) {
             String[] parts = key.split("/", -1);
-            update(parts[0], new StoreDefinition(StoreMode.valueOf(parts[1]), Integer.parseInt(parts[2]))::merge);
+            long generation = parts.length > 3 ? Long.parseLong(parts[3]) : 0;
+            StoreMode mode = StoreMode.valueOf(parts[1]);
+            update(parts[0], new StoreDefinition(mode, Integer.parseInt(parts[2]), generation)::merge);
         }
         settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
@@ -91,7 +99,7 @@ public final class StoreDefinitions {
         if (now.mode() == StoreMode.UNDECIDED || now.n() == StoreDefinition.UNDECIDED_N) {
             if (!known.containsKey(name) && known.size() >= STORES_MAX) {
                 throw new IllegalArgumentException(
-                        "store " + name + " is one too many; allowed: " + STORES_MAX + " stores");
+                        "store " + name + " is one too many; allowed: " + STORES_MAX + " stores, with dropped ones");
             }
             StoreMode mode = expected == StoreMode.LWW ? expected : StoreMode.SIBLINGS;
             define(
@@ -156,12 +164,55 @@ public final class StoreDefinitions {
 
     /** Merges the definitions of another member; none if this node is the only one. */
     public void learn(Map<String, StoreDefinition> theirs) {
-        theirs.forEach((name, definition) -> {
-            if (update(name, definition::merge)) {
-                persist(name);
-            }
-        });
+        theirs.forEach(this::learn);
         isInformed = true;
+    }
+
+    private void learn(String name, StoreDefinition definition) {
+        if (update(name, definition::merge)) {
+            persist(name);
+        }
+    }
+
+    /** Closes the stores that a placement drops, until {@link #follow}, and returns their names (ADR 0057). */
+    public Set<String> beginDrop(Placement next) {
+        Set<String> names = new TreeSet<>(next.generations().keySet());
+        names.removeIf(name -> next.generations().getOrDefault(name, 0L) <= generation(name));
+        dropping = names;
+        return names;
+    }
+
+    /** Returns the stores whose data this node is deleting. They serve no request, and nothing is written to them. */
+    public Set<String> dropping() {
+        return dropping;
+    }
+
+    /**
+     * Forgets the definitions of the stores that a placement has dropped, and opens them again.
+     *
+     * @param wasAway whether the others may have defined them anew without this node
+     */
+    public void follow(Placement placement, boolean wasAway) {
+        if (wasAway && !dropping.isEmpty()) {
+            isInformed = false;
+        }
+        placement
+                .generations()
+                .forEach((name, at) ->
+                        learn(name, new StoreDefinition(StoreMode.UNDECIDED, StoreDefinition.UNDECIDED_N, at)));
+        generations = placement.generations();
+        dropping = Collections.emptySet();
+    }
+
+    /** Returns whether a member has reported a drop that this node has not finished. */
+    public boolean isDropPending() {
+        return !dropping.isEmpty()
+                || known.keySet().stream().anyMatch(name -> of(name).generation() > generation(name));
+    }
+
+    /** Returns the generation of a store's data on this node. */
+    public long generation(String name) {
+        return generations.getOrDefault(name, 0L);
     }
 
     private void define(String name, StoreDefinition wanted) {
@@ -196,7 +247,8 @@ public final class StoreDefinitions {
     }
 
     private static String key(String name, StoreDefinition definition) {
-        return name + '/' + definition.mode() + '/' + definition.n();
+        String generation = definition.generation() == 0 ? "" : "/" + definition.generation();
+        return name + '/' + definition.mode() + '/' + definition.n() + generation;
     }
 
     private static long hash(String name, StoreDefinition definition) {

@@ -3,6 +3,7 @@ package io.dynamo.core.embedded;
 import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
@@ -18,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Lists the harm that a departure of members or a larger N would do. A plan shows it, and the change is refused. */
+/** Lists the harm that a departure of members, a larger N or a drop would do. A plan shows it, and the change is refused. */
 final class Consequences {
 
     /** What a key takes besides its record: its digest, and the engine's bookkeeping for both. */
@@ -54,7 +55,13 @@ final class Consequences {
         this.removed = change instanceof MemberChange members && members.kind() == MemberChange.Kind.REMOVE
                 ? before.currentIds().stream().filter(members.nodes()::contains).toList()
                 : List.of();
-        if (after != before) {
+        if (change instanceof StoreDrop drop) {
+            sentences.add("store " + drop.store() + " would lose all its keys, on all members");
+            if (settings.stores().containsKey(drop.store())) {
+                sentences.add(
+                        "the settings stores." + drop.store() + " would define it anew, empty: remove them first");
+            }
+        } else if (after != before) {
             removed.stream()
                     .filter(survey::isUp)
                     .forEach(id -> sentences.add(

@@ -6,6 +6,7 @@ import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.MemberChange;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.StoreView;
 import io.dynamo.core.config.NodeSettings;
@@ -154,7 +155,9 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         if (change instanceof StoreQuorum wanted) {
             return wanted.n() > core.routing().quorum(wanted.store()).n();
         }
-        return is(MemberChange.Kind.LEAVE, change) || is(MemberChange.Kind.REMOVE, change);
+        return change instanceof StoreDrop
+                || is(MemberChange.Kind.LEAVE, change)
+                || is(MemberChange.Kind.REMOVE, change);
     }
 
     private static boolean is(MemberChange.Kind kind, ClusterChange change) {
@@ -163,10 +166,11 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
     /** Judges a change for the state that is voted on: two that are harmless alone may not be so together. */
     private CompletableFuture<ClusterState> judge(ClusterChange change, Preview preview) {
-        boolean isForced = change instanceof MemberChange members && members.isForced();
-        String refused = change instanceof MemberChange
-                ? "refused unless forced (--force, or MemberChange.forced()): "
-                : "refused until there is room: ";
+        boolean isForced = change instanceof MemberChange members && members.isForced()
+                || change instanceof StoreDrop drop && drop.isForced();
+        String refused = change instanceof StoreQuorum
+                ? "refused until there is room: "
+                : "refused unless forced (--force, or " + change.getClass().getSimpleName() + ".forced()): ";
         Consequences planned =
                 new Consequences(settings(), preview.before(), preview.after(), change, preview.survey());
         AtomicReference<Consequences> proposed = new AtomicReference<>(planned);
@@ -185,7 +189,7 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                         ? core.membership().overrule(how)
                         : core.membership().change(how))
                 .thenApply(state -> {
-                    if (isForced) {
+                    if (isForced && change instanceof MemberChange) {
                         Consequences accepted = Objects.requireNonNull(proposed.get());
                         core.forced(accepted.sentences(), accepted.lostPartitions());
                     }
@@ -332,9 +336,23 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     }
 
     private ClusterState successor(ClusterState state, ClusterChange change) {
+        if (change instanceof StoreDrop drop) {
+            return successor(state, drop);
+        }
         return change instanceof StoreQuorum quorum
                 ? successor(state, quorum)
                 : successor(state, (MemberChange) change);
+    }
+
+    /** A store that is gone is dropped once more, as this node may not know yet that it was defined anew. */
+    private ClusterState successor(ClusterState state, StoreDrop drop) {
+        Stores.checkName(drop.store());
+        List<String> names = stores().stream().map(StoreView::name).toList();
+        if (!names.contains(drop.store()) && !state.owners().generations().containsKey(drop.store())) {
+            throw new IllegalArgumentException(
+                    "store " + drop.store() + " does not exist; allowed: a name that dynamo stores lists");
+        }
+        return state.drop(drop.store());
     }
 
     private ClusterState successor(ClusterState state, StoreQuorum wanted) {
@@ -374,6 +392,8 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     private void awaitEnd(ClusterChange change, long number, CompletableFuture<Membership> ended) {
         if (core.health().problem().startsWith(ClusterState.REMOVED)) {
             endWithoutThisNode(change, ended);
+        } else if (change instanceof StoreDrop && core.membership().isInUse(number)) {
+            ended.complete(members());
         } else if (core.membership().hasSettledSince(number)) {
             Membership now = members();
             if (hasTakenEffect(change, now)) {
@@ -401,13 +421,13 @@ final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         if (change instanceof StoreQuorum quorum) {
             return now.quorum(quorum.store()).equals(quorum);
         }
-        MemberChange asked = (MemberChange) change;
-        return switch (asked.kind()) {
-            case LEAVE -> !isMember(asked.node(), now);
-            case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
-            case JOIN -> isMember(asked.node(), now);
-            case REMOVE, ABORT -> true;
-        };
+        return !(change instanceof MemberChange asked)
+                || switch (asked.kind()) {
+                    case LEAVE -> !isMember(asked.node(), now);
+                    case REPLACE -> !isMember(asked.node(), now) && isMember(asked.successor(), now);
+                    case JOIN -> isMember(asked.node(), now);
+                    case REMOVE, ABORT -> true;
+                };
     }
 
     private static boolean isMember(String id, Membership membership) {

@@ -1,5 +1,7 @@
 package io.dynamo.core.embedded;
 
+import static io.dynamo.core.versioning.ContextTokens.scope;
+
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
@@ -43,6 +45,7 @@ final class NodeByteStore implements ByteStore {
     private final SessionTokens sessions;
     private final StoreMode expected;
     private final Expiry expiry;
+    private final long openedGeneration;
 
     /** {@code expected} is the mode that the caller needs; with {@code UNDECIDED}, only a write defines a new store. */
     NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens) {
@@ -53,6 +56,7 @@ final class NodeByteStore implements ByteStore {
         this.resolver = new RequestOptionResolver(node, store);
         this.sessions = new SessionTokens(settings, tokens, node.runtime()::wallMillis);
         this.expected = expected;
+        this.openedGeneration = node.stores().generation(store);
         this.expiry = new Expiry(
                 settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), 0);
         checkMode();
@@ -66,6 +70,11 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public long generation() {
+        return openedGeneration;
+    }
+
+    @Override
     public long timeoutNanos(RequestOptions options, boolean isWrite) {
         return resolver.timeoutNanos(options, isWrite);
     }
@@ -74,16 +83,19 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
         byte[] keyBytes = bytes(key);
         checkMode();
-        SessionGuarantee session =
-                options.session().isNone() ? SessionGuarantee.NONE : sessions.of(options.session(), store, keyBytes);
+        long generation = node.stores().generation(store);
+        SessionGuarantee session = options.session().isNone()
+                ? SessionGuarantee.NONE
+                : sessions.of(options.session(), store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
-        return converted(node.get(store, keyBytes, plan), read -> siblings(keyBytes, read), () -> {});
+        return converted(node.get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
 
     @Override
     public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
         byte[] keyBytes = bytes(key);
         checkMode();
+        long generation = node.stores().generation(store);
         NodeSettings.Requests limits = settings.requests();
         // A write may be sent while its id is within the retention, may take as long again, and may then wait in a
         // frame.
@@ -92,11 +104,12 @@ final class NodeByteStore implements ByteStore {
         long beforeMillis = Math.max(0, node.routing().slowestMillis(node.runtime()) - longest.toMillis());
         return converted(
                 node.getComplete(store, keyBytes, leftNanos),
-                read -> new CompleteRead(siblings(keyBytes, read), beforeMillis),
+                read -> new CompleteRead(siblings(generation, keyBytes, read), beforeMillis),
                 () -> {});
     }
 
-    private Siblings siblings(byte[] key, CoordinatedRead read) {
+    /** {@code generation} is the one in which the read began: what it has found must not be written to a later one. */
+    private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
         StoreMode mode =
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
         VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
@@ -107,8 +120,8 @@ final class NodeByteStore implements ByteStore {
                 values.add(new Sibling(value, version.expiresAtMillis()));
             }
         }
-        Context context =
-                tokens.context(store, key, read.set().context(), read.set().highestTimestamp());
+        Context context = tokens.context(
+                scope(store, generation), key, read.set().context(), read.set().highestTimestamp());
         return new Siblings(values, context, read.isConverged(), read.sessionExpired(), read.answered(), read.trace());
     }
 
@@ -117,7 +130,9 @@ final class NodeByteStore implements ByteStore {
         byte[] keyBytes = bytes(key);
         WritePlan plan = resolver.write(options, leftNanos);
         check(key, write);
-        ContextTokens.Seen seen = write.seen().isNone() ? null : tokens.open(write.seen(), store, keyBytes);
+        long generation = node.stores().generation(store);
+        ContextTokens.Seen seen =
+                write.seen().isNone() ? null : tokens.open(write.seen(), scope(store, generation), keyBytes);
         WriteCommand command = new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
@@ -127,8 +142,8 @@ final class NodeByteStore implements ByteStore {
                 Objects.requireNonNullElse(write.expiry(), expiry),
                 write.attempt());
         node.stores().use(store, expected);
-        CompletableFuture<CoordinatedWrite> sent = node.put(store, keyBytes, command, plan);
-        return converted(sent, done -> receipt(keyBytes, command, done), () -> {
+        CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
+        return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {
             // Its caller learns the id from an exception, and may retry.
             if (command.attempt() == Attempt.ANONYMOUS) {
                 node.remember(store, keyBytes, command.id(), sent);
@@ -159,9 +174,12 @@ final class NodeByteStore implements ByteStore {
     }
 
     /** The context of a receipt is the caller's plus the new dot, without other versions that the coordinator knows. */
-    private WriteResult receipt(byte[] key, WriteCommand command, CoordinatedWrite done) {
+    private WriteResult receipt(long generation, byte[] key, WriteCommand command, CoordinatedWrite done) {
         Context context = tokens.context(
-                store, key, command.seen().with(done.dot()), Math.max(command.seenTimestamp(), done.timestamp()));
+                scope(store, generation),
+                key,
+                command.seen().with(done.dot()),
+                Math.max(command.seenTimestamp(), done.timestamp()));
         List<String> acknowledged = new ArrayList<>(3);
         List<String> hinted = new ArrayList<>(0);
         for (ReplicaAnswer answer : done.answers()) {
@@ -191,15 +209,16 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
         checkMode();
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
+        long generation = node.stores().generation(store);
         return converted(
                 new ClusterPage(node, store, bytes(prefix), Detail.VALUES, plan).read(page, bytes(options.after())),
-                read -> new Page<>(scanned(read.entries), read.next),
+                read -> new Page<>(scanned(generation, read.entries), read.next),
                 () -> {});
     }
 
-    private List<Scanned> scanned(List<PartitionPage.Entry> entries) {
+    private List<Scanned> scanned(long generation, List<PartitionPage.Entry> entries) {
         return entries.stream()
-                .map(entry -> new Scanned(key(entry), siblings(entry.key(), entry.read())))
+                .map(entry -> new Scanned(key(entry), siblings(generation, entry.key(), entry.read())))
                 // A value may have expired since its partition was read.
                 .filter(entry -> !entry.read().values().isEmpty())
                 .toList();

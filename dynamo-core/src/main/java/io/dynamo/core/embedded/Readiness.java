@@ -88,7 +88,8 @@ public final class Readiness {
             Predicate<Health> enough,
             CompletableFuture<Health> decided) {
         Health health = node.health();
-        if (enough.test(health) || !health.live() || runtime.nanoTime() >= deadlineNanos) {
+        boolean isEnough = enough.test(health) && !node.core().stores().isDropPending();
+        if (isEnough || !health.live() || runtime.nanoTime() >= deadlineNanos) {
             decided.complete(health);
         } else {
             runtime.schedule(CHECK_NANOS, () -> check(node, runtime, deadlineNanos, enough, decided));

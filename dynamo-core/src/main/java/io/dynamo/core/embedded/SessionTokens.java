@@ -25,14 +25,14 @@ final class SessionTokens {
      * {@code session.lifetime} that write may be purged, so a read could wait for it forever. In a younger token, only
      * entries of ended incarnations may have been pruned.
      */
-    SessionGuarantee of(Context token, String store, byte[] key) {
+    SessionGuarantee of(Context token, String store, long generation, byte[] key) {
         if (settings.store(store).clockTruncation().isPresent()) {
             throw new IllegalArgumentException("option session cannot be used with store " + store + ": with stores."
                     + store + ".clock-truncation = "
                     + settings.store(store).clockTruncation().orElseThrow()
                     + " a read cannot tell whether it has all writes of its session; remove the option or the setting");
         }
-        ContextTokens.Seen seen = tokens.open(token, store, key);
+        ContextTokens.Seen seen = tokens.open(token, ContextTokens.scope(store, generation), key);
         long lifetimeStartMillis =
                 wallMillis.getAsLong() - settings.requests().sessionLifetime().toMillis();
         long newestMillis = HybridClock.millis(seen.highestTimestamp());

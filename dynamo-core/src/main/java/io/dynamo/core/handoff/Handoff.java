@@ -147,6 +147,14 @@ public final class Handoff {
         open.clear();
     }
 
+    /** Forgets the records that were read, as some belong to a dropped store. The next round reads the others again. */
+    public void abort() {
+        abandonRound();
+        open.forEach(HandoffRequest::onClose);
+        open.forEach(request -> request.page.delivered());
+        open.clear();
+    }
+
     RoutingTable routing() {
         return services.routing();
     }

@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 
 /** The lanes of this node, as membership controls them. Thread: any. */
 public interface Lanes {
@@ -14,6 +15,13 @@ public interface Lanes {
      * @param done called when all lanes use it, and everything that was stored before is in the engine
      */
     void follow(RoutingTable table, Runnable done);
+
+    /**
+     * Ends all work on some stores, and deletes their data. They must be closed already.
+     *
+     * @param done called when the deletion is durable
+     */
+    void drop(Set<String> stores, Runnable done);
 
     /** Sets the partitions of which this node is a current or next owner. */
     void own(BitSet owned);

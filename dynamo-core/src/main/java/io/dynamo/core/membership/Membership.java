@@ -144,6 +144,11 @@ public final class Membership {
         return states.hasSettledSince(number);
     }
 
+    /** Returns whether all members that are up use the state with the given number, or a later one. */
+    public boolean isInUse(long number) {
+        return states.isInUse(number);
+    }
+
     /**
      * Changes the members.
      *

@@ -2,6 +2,7 @@ package io.dynamo.core.node;
 
 import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.ClusterView;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Health;
 import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Outcome;
@@ -12,6 +13,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
+import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
@@ -45,6 +47,7 @@ import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.internal.Failures;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
@@ -220,21 +223,27 @@ public final class NodeCore {
     /**
      * Writes a key.
      *
+     * @param generation the generation of the store for which the write is meant
      * @param plan the quorum and the timeout
      * @return the new version, and the answers of the replicas
      */
-    public CompletableFuture<CoordinatedWrite> put(String store, byte[] key, WriteCommand command, WritePlan plan) {
+    public CompletableFuture<CoordinatedWrite> put(
+            String store, long generation, byte[] key, WriteCommand command, WritePlan plan) {
         StoredKey placed = place(store, key);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
         if (isOpen(result)) {
-            runOn(
-                    lane,
-                    plan.timeoutNanos(),
-                    result,
-                    Outcome.UNKNOWN,
-                    () -> lane.coordinator().put(policy, placed, command, plan, result));
+            runOn(lane, plan.timeoutNanos(), result, Outcome.UNKNOWN, () -> {
+                // In this order: a drop raises the generation before it opens the store again.
+                if (stores().dropping().contains(store) || stores().generation(store) != generation) {
+                    DynamoException refusal = Coordinator.dropped(store);
+                    result.completeExceptionally(
+                            command.isRetry() ? Failures.asUnknown(command.id(), refusal) : refusal);
+                } else {
+                    lane.coordinator().put(policy, placed, command, plan, result);
+                }
+            });
         }
         return result;
     }
@@ -341,9 +350,12 @@ public final class NodeCore {
         long arrivedNanos = runtime().nanoTime();
         NodeLane lane = lanes.of(to.partition());
         Runnable task = () -> {
+            // Read first: a dropped store is opened again after the placement has changed.
+            boolean isDropping =
+                    to.key() != null && stores().dropping().contains(to.key().store());
             // The owners may have changed since: a partition that this node has compared with a new owner must stay
             // complete.
-            if (envelope.placement() != membership.placement()) {
+            if (isDropping || envelope.placement() != membership.placement()) {
                 filter.rejectPlacement(caller);
                 return;
             }

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -288,6 +289,16 @@ final class NodeLanes implements Lanes {
                 laneDone.run();
             }
         });
+    }
+
+    @Override
+    public void drop(Set<String> stores, Runnable done) {
+        Runnable laneDone = countdown(lanes.size(), done);
+        onEach(lane -> new StoreDeletion(lane, stores, partitionsOf(lane), () -> {
+                    recountHints(lane);
+                    laneDone.run();
+                })
+                .start());
     }
 
     private List<Integer> partitionsOf(NodeLane lane) {

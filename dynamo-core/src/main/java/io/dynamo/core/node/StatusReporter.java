@@ -124,6 +124,7 @@ final class StatusReporter {
 
     List<StoreView> stores() {
         SortedSet<String> names = new TreeSet<>(services.stores().all().keySet());
+        names.removeIf(name -> services.stores().of(name).isEmpty());
         names.addAll(services.settings().stores().keySet());
         names.addAll(membership.state().latest().replicas().keySet());
         names.remove("");

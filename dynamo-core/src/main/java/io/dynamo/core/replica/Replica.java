@@ -5,6 +5,7 @@ import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
@@ -41,6 +42,7 @@ public final class Replica {
 
     private final NodeRuntime runtime;
     private final IncarnationStore incarnations;
+    private final StoreDefinitions stores;
     private final RecordReader stored;
     private final long skewMicrosMax;
     private final UncommittedRecords staged;
@@ -67,6 +69,7 @@ public final class Replica {
         this.staged = new UncommittedRecords(node.stats().buffer(), owned);
         this.writeIds = new IdempotencyIndex(node.engine());
         this.owned = owned;
+        this.stores = node.stores();
         this.queue = new CommitQueue(node.engine(), this::finish);
         this.events = new RecordEvents(node.events(), members);
     }
@@ -451,6 +454,11 @@ public final class Replica {
             Durability durability,
             boolean isAhead) {
         CommitBatch batch = batch();
+        if (stores.dropping().contains(key.store())) {
+            // The change is dropped with its store. The batch must still be committed, as the caller waits for it.
+            MetaKey.NOTHING.delete(batch.writes);
+            return batch;
+        }
         for (CommitParticipant participant : participants) {
             participant.staged(key, before, after, isOwned, batch);
         }

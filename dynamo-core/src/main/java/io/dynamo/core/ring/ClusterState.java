@@ -415,6 +415,12 @@ public final class ClusterState {
         return with(number, phase, members, explicit, next).change(all -> all, latest().with(List.of(wanted)));
     }
 
+    /** Returns the successor in which a store is dropped (ADR 0057). A change that is in progress goes on. */
+    public ClusterState drop(String store) {
+        Placement then = next == null ? null : next.without(store, number + 1);
+        return with(number + 1, phase, members, owners.without(store, number + 1), then);
+    }
+
     /** Returns the next owners, or the current ones if no partition moves. */
     public Placement latest() {
         return next == null ? owners : next;

@@ -11,10 +11,12 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,10 @@ public final class ClusterStateCodec {
             out.writeInt(state.owners().partitions());
             write(out, state, state.owners());
             write(out, state, state.next());
+            for (Map.Entry<String, Long> store : state.owners().generations().entrySet()) {
+                out.writeUTF(store.getKey());
+                out.writeLong(store.getValue());
+            }
             out.writeLong(checksum(bytes.toByteArray(), bytes.size()));
             return bytes.toByteArray();
         } catch (IOException e) {
@@ -138,7 +144,14 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("no owners");
             }
             Placement next = read(in, members, partitions);
-            return new ClusterState(origin, n, number, phase, members, owners, next);
+            SortedMap<String, Long> generations = new TreeMap<>();
+            while (in.available() > CHECKSUM_BYTES) {
+                String store = in.readUTF();
+                atMost(store.getBytes(StandardCharsets.UTF_8).length, StoredKey.STORE_BYTES_MAX);
+                generations.put(store, in.readLong());
+            }
+            Placement then = next == null ? null : next.withGenerations(generations);
+            return new ClusterState(origin, n, number, phase, members, owners.withGenerations(generations), then);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("corrupt cluster state: " + e.getMessage(), e);
         }

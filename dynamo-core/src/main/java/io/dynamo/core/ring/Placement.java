@@ -32,14 +32,20 @@ public final class Placement {
     private final int[][] lists;
     private final SortedMap<String, Integer> replicas;
     private final List<StoreQuorum> quorums;
+    private final SortedMap<String, Long> generations;
     private final long digest;
 
     private Placement(
-            List<RingMember> members, int[] owners, SortedMap<String, Integer> replicas, List<StoreQuorum> quorums) {
+            List<RingMember> members,
+            int[] owners,
+            SortedMap<String, Integer> replicas,
+            List<StoreQuorum> quorums,
+            SortedMap<String, Long> generations) {
         this.members = members;
         this.owners = owners;
         this.replicas = replicas;
         this.quorums = quorums;
+        this.generations = generations;
         this.lists = new int[owners.length][];
         List<String> names = members.stream().map(RingMember::zone).distinct().toList();
         int[] zones = members.stream()
@@ -63,7 +69,8 @@ public final class Placement {
                 members.stream().sorted(Comparator.comparing(RingMember::id)).toList();
         checkCount(sorted.size(), partitions);
         checkIds(sorted);
-        return new Placement(sorted, PartitionAssignment.deal(sorted, partitions), new TreeMap<>(), List.of());
+        return new Placement(
+                sorted, PartitionAssignment.deal(sorted, partitions), new TreeMap<>(), List.of(), new TreeMap<>());
     }
 
     /**
@@ -81,7 +88,7 @@ public final class Placement {
                         + " of " + members.size());
             }
         }
-        return new Placement(List.copyOf(members), owners.clone(), new TreeMap<>(), List.of());
+        return new Placement(List.copyOf(members), owners.clone(), new TreeMap<>(), List.of(), new TreeMap<>());
     }
 
     static void checkCount(int members, int partitions) {
@@ -107,19 +114,39 @@ public final class Placement {
         Stream.concat(quorums.stream(), changed.stream()).forEach(quorum -> byStore.put(quorum.store(), quorum));
         SortedMap<String, Integer> all = new TreeMap<>(replicas);
         byStore.forEach((store, quorum) -> all.put(store, quorum.n()));
-        return new Placement(members, owners, all, List.copyOf(byStore.values()));
+        return new Placement(members, owners, all, List.copyOf(byStore.values()), generations);
     }
 
     /** Returns the same placement with an N for stores that have none of their own yet. */
     Placement withReplicas(Map<String, Integer> nByStore) {
         SortedMap<String, Integer> all = new TreeMap<>(nByStore);
         all.putAll(replicas);
-        return new Placement(members, owners, all, quorums);
+        return new Placement(members, owners, all, quorums, generations);
     }
 
     /** Returns the same owners of partitions with the N, R and W of another placement. */
     Placement withStoresOf(Placement other) {
-        return new Placement(members, owners, other.replicas, other.quorums);
+        return new Placement(members, owners, other.replicas, other.quorums, other.generations);
+    }
+
+    /** Returns the same placement in which a store begins a new generation, without an N, R or W of its own. */
+    Placement without(String store, long generation) {
+        SortedMap<String, Integer> otherReplicas = new TreeMap<>(replicas);
+        otherReplicas.remove(store);
+        List<StoreQuorum> otherQuorums =
+                quorums.stream().filter(quorum -> !quorum.store().equals(store)).toList();
+        SortedMap<String, Long> all = new TreeMap<>(generations);
+        all.put(store, generation);
+        return new Placement(members, owners, otherReplicas, otherQuorums, all);
+    }
+
+    Placement withGenerations(SortedMap<String, Long> all) {
+        return all.equals(generations) ? this : new Placement(members, owners, replicas, quorums, all);
+    }
+
+    /** Returns the generation of each store that was ever dropped: the number of the state that dropped it last. */
+    public SortedMap<String, Long> generations() {
+        return Collections.unmodifiableSortedMap(generations);
     }
 
     /** Returns the N of each store that has its own. The empty name stands for a changed default. */
@@ -206,7 +233,7 @@ public final class Placement {
     }
 
     /**
-     * Returns a digest of the members and the owners, with N.
+     * Returns a digest of the members and the owners, with N and the generations of the stores.
      *
      * @return equal for equal placements
      */
@@ -264,6 +291,7 @@ public final class Placement {
                         .getBytes(StandardCharsets.UTF_8));
             }
             replicas.forEach((store, n) -> sha.update((store + '\0' + n + '\0').getBytes(StandardCharsets.UTF_8)));
+            generations.forEach((store, at) -> sha.update((store + '@' + at + '\0').getBytes(StandardCharsets.UTF_8)));
             ByteBuffer table = ByteBuffer.allocate(owners.length * Integer.BYTES);
             table.asIntBuffer().put(owners);
             return ByteBuffer.wrap(sha.digest(table.array())).getLong();

@@ -35,6 +35,11 @@ public final class ContextTokens {
         this.maxBytes = maxBytes;
     }
 
+    /** Returns the name to which the contexts of a store are bound, so that none of them outlives a drop. */
+    public static String scope(String store, long generation) {
+        return generation == 0 ? store : store + " (new since drop " + generation + ")";
+    }
+
     /**
      * Returns the context for a caller that has seen some versions of a key.
      *
@@ -72,7 +77,7 @@ public final class ContextTokens {
         byte[] expected = mac(store, key, Arrays.copyOf(token, end));
         if (!MessageDigest.isEqual(expected, Arrays.copyOfRange(token, end, token.length))) {
             throw new InvalidContextException("the context token is not valid for " + where(store, key)
-                    + ": it was made for another key or cluster, or altered; read the key again");
+                    + ": it was made for another key or cluster, or before a drop, or altered; read the key again");
         }
         return read(token, end, store, key);
     }

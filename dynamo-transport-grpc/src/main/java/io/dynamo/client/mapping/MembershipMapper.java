@@ -6,6 +6,7 @@ import io.dynamo.api.ClusterAdmin.Move;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembershipMember;
@@ -102,6 +103,12 @@ public final class MembershipMapper {
                     .setQuorum(message(quorum))
                     .build();
         }
+        if (change instanceof StoreDrop drop) {
+            return request.setKind(ChangeRequest.Kind.KIND_DROP)
+                    .setStore(drop.store())
+                    .setForce(drop.isForced())
+                    .build();
+        }
         MemberChange ofMember = (MemberChange) change;
         return request.setKind(
                         switch (ofMember.kind()) {
@@ -128,10 +135,11 @@ public final class MembershipMapper {
             case KIND_REPLACE -> change(MemberChange.Kind.REPLACE, request);
             case KIND_ABORT -> change(MemberChange.Kind.ABORT, request);
             case KIND_QUORUM -> quorum(request.getQuorum());
+            case KIND_DROP -> new StoreDrop(request.getStore(), request.getForce());
             default ->
                 throw new IllegalArgumentException(
                         "kind is not set; allowed: KIND_JOIN, KIND_LEAVE, KIND_REMOVE, KIND_REPLACE, KIND_ABORT,"
-                                + " KIND_QUORUM");
+                                + " KIND_QUORUM, KIND_DROP");
         };
     }
 

@@ -53,8 +53,10 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     @Override
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
         services.admit(request, 0, answer, call -> {
-            services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
-            return CompletableFuture.completedFuture(OpenResponse.getDefaultInstance());
+            ByteStore store =
+                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
+            return CompletableFuture.completedFuture(
+                    OpenResponse.newBuilder().setGeneration(store.generation()).build());
         });
     }
 

@@ -42,7 +42,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         WRITE,
         READ_OR_WRITE,
         READ_AND_WRITE,
-        ADMIN,
+        /** The right admin, and the right to write if the request names a store. */
+        ADMIN_AND_WRITE,
         /** The right admin, and the right to read if the request names a store. */
         ADMIN_AND_READ
     }
@@ -60,7 +61,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.v1.Admin/Locate", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Members", Rule.CLIENT),
             Map.entry("dynamo.v1.Admin/Status", Rule.CLIENT),
-            Map.entry("dynamo.v1.Admin/Change", Rule.ADMIN),
+            Map.entry("dynamo.v1.Admin/Change", Rule.ADMIN_AND_WRITE),
             Map.entry("dynamo.v1.Admin/Inspect", Rule.ADMIN_AND_READ),
             Map.entry("dynamo.v1.KeyValue/Open", Rule.READ_OR_WRITE),
             Map.entry("dynamo.v1.KeyValue/Get", Rule.READ),
@@ -180,7 +181,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             case WRITE -> write;
             case READ_OR_WRITE -> read == null || mayWrite ? null : "the right to read or write store " + store;
             case READ_AND_WRITE -> write == null ? read : write;
-            case ADMIN -> admin;
+            case ADMIN_AND_WRITE -> admin != null || store.isEmpty() ? admin : write;
             case ADMIN_AND_READ -> admin != null || store.isEmpty() ? admin : read;
         };
     }

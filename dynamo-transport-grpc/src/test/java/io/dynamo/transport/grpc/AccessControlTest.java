@@ -11,7 +11,9 @@ import io.dynamo.api.ClusterAdmin.Membership;
 import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreMode;
+import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.PluginConfig;
@@ -29,6 +31,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +102,7 @@ class AccessControlTest {
         "Admin/Ring,      '',    a reader writer shop.example.com ops retired",
         "Admin/Status,    '',    a reader writer shop.example.com ops retired",
         "Admin/Change,    '',    a ops",
+        "Admin/Change,    carts, a",
         "Admin/Inspect,   '',    a ops",
         "Admin/Inspect,   carts, a",
         "Admin/Forgotten, '',    a"
@@ -109,6 +113,18 @@ class AccessControlTest {
 
         assertThat(callers.filter(name -> isAllowed(control(ACCESS), name, method, store)))
                 .containsExactly(allowed.split(" "));
+    }
+
+    @Test
+    void drop_needsTheRightAdmin_andTheRightToWriteTheStore() {
+        AccessControl control = control("access.ops.admin", "true", "access.ops.read", "*", "access.ops.write", "copy");
+        Function<String, Throwable> drop = store -> catchThrowable(() -> control.check(
+                List.of("ops"),
+                "dynamo.v1.Admin/Change",
+                MembershipMapper.message(StoreDrop.of(store).forced(), false)));
+
+        assertThat(drop.apply("copy")).isNull();
+        assertThat(drop.apply("carts")).hasMessageContaining("lacks the right to write store carts");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dynamo.server;
 
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreQuorum;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
@@ -86,5 +87,15 @@ abstract class ChangeCommands {
             @Parameters(paramLabel = "W", description = "The replicas that must acknowledge a write.") int w)
             throws ExecutionException, InterruptedException {
         run(new StoreQuorum(store, n, r, w));
+    }
+
+    @Command(
+            description = "Deletes a store with all its keys, for good. Stop its applications first.",
+            footer = {"%nExamples:", "  ${COMMAND-FULL-NAME} carts-monday --force"})
+    void drop(
+            @Parameters(paramLabel = "STORE", description = "The name of the store.") String store,
+            @Option(names = "--force", description = FORCE) boolean isForced)
+            throws ExecutionException, InterruptedException {
+        run(new StoreDrop(store, isForced));
     }
 }

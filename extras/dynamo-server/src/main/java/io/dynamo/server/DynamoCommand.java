@@ -141,10 +141,10 @@ final class DynamoCommand extends ChangeCommands {
                 printSettings(join, client.admin().members());
             }
             Membership after = changeWithProgress(client.admin(), change);
-            if (change instanceof StoreQuorum) {
-                printStores(client, after);
-            } else {
+            if (change instanceof MemberChange) {
                 MembershipText.print(after, out());
+            } else {
+                printStores(client, after);
             }
         }
     }

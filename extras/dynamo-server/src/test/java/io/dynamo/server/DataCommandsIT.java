@@ -1,6 +1,7 @@
 package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -9,6 +10,8 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreView;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.json.Counters;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
@@ -62,6 +65,27 @@ class DataCommandsIT {
     void store_thatDoesNotExist_isNotFound_andNotCreated(String line) {
         assertFailed(line, 3, "store mistyped does not exist");
         assertThat(node.admin().stores()).extracting(StoreView::name).doesNotContain("mistyped");
+    }
+
+    @Test
+    void drop_needsForce_freesTheSpace_andLetsARunningClientDefineTheStoreAnew() {
+        try (DynamoClient client = DynamoClient.connect(cluster.seed())) {
+            Store<String> old = client.store("copy", Codec.utf8(), Reconciler.siblings());
+            old.put("k", "x".repeat(500_000), Context.none());
+            long bytes = ((EmbeddedNode) node).storageFigures().get("bytes");
+
+            assertThat(cluster.run("plan drop copy").out()).contains("Needs --force", "copy would lose all its keys");
+            assertThat(cluster.run("drop copy").err()).contains("refused unless forced");
+            assertThat(old.keys()).containsExactly("k");
+            assertThat(cluster.run("drop copy --force").exitCode()).isZero();
+
+            assertFailed("scan copy", 3, "store copy does not exist");
+            assertThat(((EmbeddedNode) node).storageFigures().get("bytes")).isLessThan(bytes - 490_000);
+            assertThat(client.store("copy", Codec.utf8(), Reconciler.lastWriteWins())
+                            .keys())
+                    .isEmpty();
+            assertThatThrownBy(() -> old.get("k")).hasMessageContaining("defined with mode = lww");
+        }
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.dynamo.api;
+
+import java.util.Objects;
+
+/**
+ * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is refused unless
+ * it is {@linkplain #forced forced}. A member that is away deletes its copy before it works with the others again.
+ *
+ * <p>The next use of the name defines a new, empty store, even through a {@link Store} that was opened earlier. Contexts
+ * from before the drop are refused.
+ *
+ * @param isForced whether the caller accepts that the keys are lost
+ */
+public record StoreDrop(String store, boolean isForced) implements ClusterChange {
+
+    /** Refuses null. */
+    public StoreDrop {
+        Objects.requireNonNull(store, "store");
+    }
+
+    /** Creates a drop that is not forced yet. */
+    public static StoreDrop of(String store) {
+        return new StoreDrop(store, false);
+    }
+
+    /** {@return the same drop, to be made in spite of the consequences that its plan lists} */
+    public StoreDrop forced() {
+        return new StoreDrop(store, true);
+    }
+}

@@ -1,0 +1,61 @@
+package io.dynamo.core.node;
+
+import io.dynamo.core.replica.CommitBatch;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.tombstone.QueueCleanup;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes what a lane has of dropped stores: requests, records, hints and Merkle trees (ADR 0057). Confined to the lane.
+ *
+ * @param done runs when the deletion is durable
+ */
+record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions, Runnable done) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreDeletion.class);
+    private static final int PARTITIONS_PER_SYNC = 256;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    void start() {
+        lane.coordinator().abort(stores);
+        deleteFrom(0);
+    }
+
+    private void deleteFrom(int first) {
+        // In memory a range is deleted key by key, while the requests of other stores wait.
+        int slice = lane.services().engine().isInMemory() ? 1 : PARTITIONS_PER_SYNC;
+        int end = Math.min(partitions.size(), first + slice);
+        CommitBatch batch = lane.data().replica().batch();
+        for (int partition : partitions.subList(first, end)) {
+            for (String store : stores) {
+                byte[] range = StoredKey.storeRange(store, partition);
+                List.of(KeySpace.RECORDS, KeySpace.HINTS, KeySpace.MERKLE)
+                        .forEach(space -> batch.writes().deleteRange(space, range, StoredKey.endOf(range)));
+            }
+        }
+        batch.raiseTo(Durability.SYNC);
+        batch.await(failure -> {
+            if (failure == null) {
+                lane.lane().schedule(0, end < partitions.size() ? () -> deleteFrom(end) : this::finish);
+            } else {
+                LOG.warn("cannot delete the dropped stores {}, retrying in 1 s: {}", stores, failure.getMessage());
+                lane.lane().schedule(RETRY_NANOS, () -> deleteFrom(first));
+            }
+        });
+    }
+
+    private void finish() {
+        lane.data().replica().forgetCached();
+        lane.handoff().abort();
+        lane.antiEntropy().ownersChange();
+        partitions.forEach(lane.data().trees()::forget);
+        new QueueCleanup(lane.services(), stores, partitions).start();
+        done.run();
+    }
+}

@@ -1,0 +1,48 @@
+package io.dynamo.core.tombstone;
+
+import io.dynamo.core.peer.LaneServices;
+import io.dynamo.core.replica.Replica;
+import io.dynamo.core.replica.StoredRecord;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.tombstone.DueQueue.Due;
+import io.dynamo.spi.StorageException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the entries of dropped stores from the queues of expiry and purging, which are not ordered by store. It only
+ * frees space early: an entry without a record is also deleted when it is due. Confined to the lane.
+ */
+public record QueueCleanup(LaneServices services, Set<String> stores, List<Integer> partitions) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueCleanup.class);
+    private static final int PAGE = 256;
+
+    /** Starts the work, which goes on between the lane's other tasks. */
+    public void start() {
+        for (StoredKey.Queue queue : StoredKey.Queue.values()) {
+            clean(new DueQueue(services.engine(), queue), 0, null);
+        }
+    }
+
+    private void clean(DueQueue queue, int at, @Nullable Due after) {
+        Replica replica = services.replica();
+        try {
+            List<Due> page = queue.due(partitions.get(at), DueQueue.NEVER / 2, after, PAGE);
+            page.stream()
+                    .filter(due -> stores.contains(due.key().store()))
+                    .filter(due -> Tombstones.readable(replica, due.key()) == StoredRecord.NONE)
+                    .forEach(due -> queue.move(due.key(), due.millis(), DueQueue.NEVER, replica.batch()));
+            Due last = page.size() < PAGE ? null : page.get(PAGE - 1);
+            int next = last == null ? at + 1 : at;
+            if (next < partitions.size()) {
+                replica.whenCommitted(() -> services.lane().schedule(0, () -> clean(queue, next, last)));
+            }
+        } catch (StorageException e) {
+            LOG.warn("the expiry times of the dropped stores {} stay until they are due: {}", stores, e.getMessage());
+        }
+    }
+}
