@@ -18,6 +18,16 @@ public interface Frame {
     byte[] bytes();
 
     /**
+     * Returns the node that may see this frame. A transport that authenticates nodes drops the frame if another one has
+     * taken the address.
+     *
+     * @return its id; empty if any node may see it
+     */
+    default String receiver() {
+        return "";
+    }
+
+    /**
      * Wraps bytes that were received from the network.
      *
      * @param bytes exactly one message. The array is not copied, and decoded values point into it, so it must never

@@ -237,7 +237,7 @@ public final class ClusterStates {
 
     /** Adopts the state of another node, or answers if this node knows a later one. */
     private void learn(String from, ClusterStateMessage message) {
-        PeerLink link = links.get(from);
+        PeerLink link = all.admitted(from);
         NodeSettings.Cluster cluster = services.settings().cluster();
         boolean isTrusted = link != null || JoinProof.isProven(cluster, all.transport(), message);
         if (!isTrusted

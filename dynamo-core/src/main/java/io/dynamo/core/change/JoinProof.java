@@ -55,7 +55,7 @@ final class JoinProof {
         return new ClusterStateMessage(cluster.name(), state, "", of(cluster, state));
     }
 
-    static boolean isSigned(Cluster cluster, ClusterStateMessage message) {
+    private static boolean isSigned(Cluster cluster, ClusterStateMessage message) {
         return MessageDigest.isEqual(of(cluster, message.state()), message.proof());
     }
 

@@ -112,7 +112,7 @@ final class JoinRequestHandler {
         if (!request.cluster().equals(cluster.name())) {
             return "cluster.name = " + cluster.name() + " here, " + request.cluster() + " there";
         }
-        if (!isMember && JoinProof.lacksSecret(cluster, links.transport())) {
+        if (JoinProof.lacksSecret(cluster, links.transport())) {
             return NEEDS_SECRET;
         }
         if (!JoinProof.isOf(cluster, from, request.proof())) {
@@ -140,7 +140,7 @@ final class JoinRequestHandler {
         return "";
     }
 
-    private static boolean isIn(ClusterState state, String id) {
+    static boolean isIn(ClusterState state, String id) {
         Member member = state.member(id);
         return member != null && member.standing() != Standing.REMOVED && !member.isExpected();
     }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,13 +186,22 @@ public final class Joining implements Transport.Receiver {
 
     @Override
     public void receive(Frame frame) {
-        var unused = lane.offer(() -> handle(frame), FRAMES_MAX);
+        var unused = lane.offer(() -> handle(frame, sender -> true), FRAMES_MAX);
     }
 
-    private void handle(Frame frame) {
+    @Override
+    public Transport.Receiver from(String node) {
+        return frame -> {
+            var unused = lane.offer(() -> handle(frame, node::equals), FRAMES_MAX);
+        };
+    }
+
+    private void handle(Frame frame, Predicate<String> isCaller) {
         try {
             Envelope envelope = MessageFrame.open(frame);
-            if (envelope.message() instanceof ClusterStateMessage message) {
+            if (!isCaller.test(envelope.from())) {
+                LOG.debug("node {}: dropped a frame that names another sender", settings.nodeId());
+            } else if (envelope.message() instanceof ClusterStateMessage message) {
                 onState(message, envelope.request() == JoinRequestHandler.ANSWER);
             } else if (envelope.message() instanceof SeedProbe probe) {
                 onProbe(envelope.from(), probe);
@@ -210,11 +220,11 @@ public final class Joining implements Transport.Receiver {
             refused(message.refusal());
             return;
         }
-        if (hasCluster || !JoinProof.isSigned(settings.cluster(), message)) {
+        if (hasCluster || !JoinProof.isProven(settings.cluster(), transport, message)) {
             return;
         }
         ClusterState state = ClusterStateCodec.decode(message.state());
-        if (!state.currentIds().contains(settings.nodeId())) {
+        if (!JoinRequestHandler.isIn(state, settings.nodeId())) {
             return;
         }
         if (isAnswer) {

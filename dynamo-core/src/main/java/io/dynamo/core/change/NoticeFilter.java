@@ -36,8 +36,11 @@ public final class NoticeFilter {
     /** Returns whether a notice is to be handled. The few that strangers may send carry their own proof. */
     public boolean admits(Envelope envelope) {
         Message message = envelope.message();
-        PeerLink link = links.byId().get(envelope.from());
-        if (link == null || message instanceof JoinRequest || message instanceof Handshake) {
+        PeerLink link = links.admitted(envelope.from());
+        if (link == null) {
+            return message instanceof JoinRequest || message instanceof ClusterStateMessage;
+        }
+        if (message instanceof JoinRequest || message instanceof Handshake) {
             return true;
         }
         if (link.isRemoved()) {

@@ -8,11 +8,17 @@ import org.jspecify.annotations.Nullable;
 public final class MessageFrame implements Frame {
 
     private final Envelope envelope;
+    private final String receiver;
     // Not synchronized: a race encodes twice, to the same bytes.
     private byte @Nullable [] bytes;
 
     public MessageFrame(Envelope envelope) {
+        this(envelope, "");
+    }
+
+    public MessageFrame(Envelope envelope, String receiver) {
         this.envelope = envelope;
+        this.receiver = receiver;
     }
 
     /**
@@ -32,6 +38,11 @@ public final class MessageFrame implements Frame {
             bytes = encoded;
         }
         return encoded;
+    }
+
+    @Override
+    public String receiver() {
+        return receiver;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.dynamo.spi.Transport;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /** The links to all members, by node id, and the routing table that connects them with partitions. Thread: any. */
 public final class Links implements PeerLink.Sender {
@@ -25,6 +26,12 @@ public final class Links implements PeerLink.Sender {
 
     public Map<String, PeerLink> byId() {
         return links;
+    }
+
+    /** Returns the link to a node that is or was a member; null for a stranger, even if the cluster expects it. */
+    public @Nullable PeerLink admitted(String id) {
+        PeerLink link = links.get(id);
+        return link != null && link.wasAdmitted() ? link : null;
     }
 
     public Collection<PeerLink> all() {

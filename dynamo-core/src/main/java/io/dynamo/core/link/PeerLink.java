@@ -93,6 +93,11 @@ public final class PeerLink implements Peer {
         this.isSelf = id.equals(sender.id());
     }
 
+    /** Returns whether it has shown the secret. An admin can add any name, but only a join gives that an address. */
+    boolean wasAdmitted() {
+        return !stated.equals(ClusterState.NOWHERE);
+    }
+
     /** Applies the member's entry in the cluster state. */
     void follow(ClusterState.Member member) {
         if (!stated.equals(member.address())) {
@@ -226,12 +231,13 @@ public final class PeerLink implements Peer {
     }
 
     private boolean sendTo(Address to, Incarnation receiver, long request, long timeoutMicros, Message message) {
-        if (to.equals(ClusterState.NOWHERE)) {
+        if (!wasAdmitted() || to.equals(ClusterState.NOWHERE)) {
             return false;
         }
         Envelope envelope = new Envelope(
                 sender.id(), receiver.session(), sender.placement(), receiver.heard(), request, timeoutMicros, message);
-        MessageFrame frame = new MessageFrame(envelope);
+        // A handshake goes to any node at the address, so that a wrong one can be reported.
+        MessageFrame frame = new MessageFrame(envelope, receiver.session() == 0 ? "" : id);
         Transport transport = sender.transport();
         return fits(frame, transport.maxFrameBytes()) && transport.send(to, frame);
     }

@@ -276,10 +276,10 @@ public final class Membership {
     /**
      * Returns whether an id belongs to another member.
      *
-     * @return false for this node and for unknown ids
+     * @return false for this node, for unknown ids, and for nodes that are only expected
      */
     public boolean isOther(String id) {
-        PeerLink link = links.get(id);
+        PeerLink link = all.admitted(id);
         return link != null && !link.isSelf();
     }
 
@@ -330,7 +330,7 @@ public final class Membership {
             return;
         }
         Message message = envelope.message();
-        PeerLink link = links.get(envelope.from());
+        PeerLink link = all.admitted(envelope.from());
         if (states.handle(envelope.from(), message) || link == null) {
             return;
         }

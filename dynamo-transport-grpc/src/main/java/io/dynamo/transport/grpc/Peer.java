@@ -28,7 +28,7 @@ final class Peer {
     private final Dialer dialer;
     private final FrameStreamService frameStreamService;
     private final LogOnce log;
-    private final ConcurrentLinkedQueue<byte[]> queue = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedFrames = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -40,6 +40,9 @@ final class Peer {
     private @Nullable PeerStream stream;
     private int failures;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Queued(byte[] bytes, String receiver) {}
+
     Peer(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
         this.address = address;
         this.loops = loops;
@@ -50,11 +53,11 @@ final class Peer {
     }
 
     /** Queues a frame. Returns false if it will certainly not be sent. */
-    boolean offer(byte[] frame) {
+    boolean offer(byte[] frame, String receiver) {
         if (down || closed || !reserve(frame.length)) {
             return false;
         }
-        queue.add(frame);
+        queue.add(new Queued(frame, receiver));
         // Only the thread that sets the flag wakes the event loop. Frames queued until it runs leave with the same
         // drain.
         return scheduled.get() || !scheduled.compareAndSet(false, true) || execute(drain);
@@ -139,7 +142,7 @@ final class Peer {
 
     private void flush(PeerStream open) {
         while (open.isReady()) {
-            FrameBatch batch = nextBatch();
+            FrameBatch batch = nextBatch(open.node());
             if (batch == null) {
                 return;
             }
@@ -147,17 +150,18 @@ final class Peer {
         }
     }
 
-    private @Nullable FrameBatch nextBatch() {
+    private @Nullable FrameBatch nextBatch(String node) {
         FrameBatch batch = null;
-        for (byte[] next = queue.peek(); next != null; next = queue.peek()) {
-            if (batch == null) {
-                batch = new FrameBatch();
-            } else if (!batch.hasRoomFor(next)) {
+        for (Queued next = queue.peek(); next != null; next = queue.peek()) {
+            if (batch != null && !batch.hasRoomFor(next.bytes())) {
                 break;
             }
             queue.poll();
-            release(next.length);
-            batch.add(next);
+            release(next.bytes().length);
+            if (next.receiver().isEmpty() || next.receiver().equals(node)) {
+                batch = batch == null ? new FrameBatch() : batch;
+                batch.add(next.bytes());
+            }
         }
         return batch;
     }
@@ -235,8 +239,8 @@ final class Peer {
     }
 
     private void discard() {
-        for (byte[] frame = queue.poll(); frame != null; frame = queue.poll()) {
-            release(frame.length);
+        for (Queued frame = queue.poll(); frame != null; frame = queue.poll()) {
+            release(frame.bytes().length);
         }
     }
 }

@@ -24,6 +24,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     private final ManagedChannel channel;
     private final ClientCall<FrameBatch, Accepted> call;
     private boolean isAccepted;
+    private String node = "";
 
     PeerStream(Peer peer, Address to, EventLoop loop, Dialer dialer, FrameStreamService frameStreamService) {
         this.peer = peer;
@@ -57,6 +58,11 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
         return isAccepted && call.isReady();
     }
 
+    /** Returns the id of the node that has accepted the stream. With TLS, its certificate names it. */
+    String node() {
+        return node;
+    }
+
     void send(FrameBatch batch) {
         call.sendMessage(batch);
     }
@@ -78,6 +84,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
             return;
         }
         onLoop(() -> {
+            node = FrameStreamService.nodeId(headers);
             isAccepted = true;
             peer.accepted(this);
             peer.ready(this);

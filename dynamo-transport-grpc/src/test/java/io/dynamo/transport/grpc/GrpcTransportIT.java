@@ -393,6 +393,27 @@ class GrpcTransportIT {
         }
     }
 
+    @Test
+    void frame_forAMember_doesNotReachAnotherNameAtItsAddress() {
+        record Addressed(String receiver) implements Frame {
+            @Override
+            public byte[] bytes() {
+                return receiver.getBytes(StandardCharsets.UTF_8);
+            }
+        }
+        CompletableFuture<String> first = new CompletableFuture<>();
+        try (GrpcTransport a = GrpcTransports.open("red", "a");
+                GrpcTransport ops = GrpcTransports.open("red", "ops")) {
+            a.start(frame -> {});
+            Address to = ops.start(frame -> first.complete(new String(frame.bytes(), StandardCharsets.UTF_8)));
+
+            a.send(to, new Addressed("c"));
+            a.send(to, new Addressed("ops"));
+
+            assertThat(first).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("ops");
+        }
+    }
+
     private static List<String> services(ManagedChannel channel) throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
         StreamObserver<ServerReflectionRequest> ask = ServerReflectionGrpc.newStub(channel)

@@ -13,7 +13,9 @@ import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
+import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
@@ -23,8 +25,11 @@ import io.dynamo.testkit.scripted.TestRuntime;
 import io.dynamo.testkit.scripted.TestTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Strangers may ask to join as often as they like, and name any address for the answer. */
 class StrangersJoinTest {
@@ -87,5 +92,30 @@ class StrangersJoinTest {
                 new Envelope("stranger", 0, 0, 0, 1, 0, new ClusterStateMessage("dynamo", state, "", new byte[32]))));
 
         assertThat(joined).isNotDone();
+    }
+
+    /** Without {@code cluster.secret}, any client can sign a state. */
+    @ParameterizedTest
+    @CsvSource({"false, a, true", "true, a, false", "false, ops, false"})
+    void joiningNode_takesASignedState_onlyFromItsSender_andWithTlsOnlyUnderASecret(
+            boolean hasTls, String caller, boolean isTaken) {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.inject("b", "a", new GossipMessage(0, 0, Map.of()));
+            Message signed =
+                    cluster.network.sent(ClusterStateMessage.class).get(0).message();
+            TestNetwork network = new TestNetwork(cluster.time);
+            network.isAuthenticated = hasTls;
+            DynamoConfig config = DynamoConfig.empty().with("node.id", "b").with("cluster.seeds.0", "test:1000");
+            Joining joining = new Joining(
+                    new TestRuntime(cluster.time, 1, 0),
+                    SettingsReader.read(config).require(List.of()),
+                    network.transport("b", PORT),
+                    new byte[16]);
+            CompletableFuture<ClusterState> joined = joining.start();
+
+            joining.from(caller).receive(new MessageFrame(new Envelope("a", 0, 0, 0, 1, 0, signed)));
+
+            assertThat(joined.isDone()).isEqualTo(isTaken);
+        }
     }
 }

@@ -23,8 +23,10 @@ import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.Frame;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -161,6 +163,37 @@ class TrustTest {
         }
 
         assertThatAChangeIsChosen();
+    }
+
+    /** An admin can make the cluster expect any name, also that of its own certificate. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ops", "c"})
+    void expectedName_withoutTheSecret_isNeitherBelievedNorAnswered(String name) {
+        Handshake ofC = cluster.network.sent(Handshake.class).stream()
+                .filter(sent -> sent.from().equals("c"))
+                .map(sent -> (Handshake) sent.message())
+                .findFirst()
+                .orElseThrow();
+        Address address = removeC().member("c").address();
+        cluster.kill("c");
+        a().change(state -> state.replace("b", name));
+        cluster.time.run(TestCluster.SECOND);
+        assertThat(a().state().member(name).isExpected()).isTrue();
+        ClusterState before = a().state();
+        List<Frame> received = new ArrayList<>();
+        cluster.network.heal();
+        cluster.network.transport(name, address.port()).start(received::add);
+
+        sendToA(name, ofC);
+        sendToA(name, new HandshakeResponse(Verdict.fatal("stop"), ofC, a().session(), Long.MAX_VALUE));
+        sendToA("b", new GossipMessage(0, 0, Map.of(name, address)));
+        byte[] forged = ClusterStateCodec.encode(before.moved(name, address).overruling());
+        sendToA(name, new ClusterStateMessage("dynamo", forged, "", new byte[32]));
+        cluster.time.run(TestCluster.SECOND);
+
+        assertThat(a().state()).isSameAs(before);
+        assertThat(cluster.node("a").health().live()).isTrue();
+        assertThat(received).isEmpty();
     }
 
     private void assertThatAChangeIsChosen() {

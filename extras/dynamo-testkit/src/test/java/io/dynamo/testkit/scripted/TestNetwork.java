@@ -54,6 +54,9 @@ public final class TestNetwork {
     private ToLongFunction<Sent> delay = message -> DELAY_NANOS;
     public int frameBytesMax = 64 << 20;
 
+    /** Whether the transports claim to have TLS. */
+    public boolean isAuthenticated;
+
     private record Endpoint(String id, Transport.Receiver receiver) {}
 
     public TestNetwork(TestTime time) {
@@ -128,6 +131,11 @@ public final class TestNetwork {
             @Override
             public boolean send(Address to, Frame frame) {
                 return !isClosed && carry(to.port(), frame);
+            }
+
+            @Override
+            public boolean isAuthenticated() {
+                return isAuthenticated;
             }
 
             @Override
