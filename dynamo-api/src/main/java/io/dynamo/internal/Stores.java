@@ -13,17 +13,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
 public final class Stores {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    // 2^64 divided by the golden ratio: successive values look random and do not repeat (Weyl sequence).
-    private static final long STEP = 0x9E3779B97F4A7C15L;
+    // The low bits of a write id count, so that recent writes take different places in the tables of replicas.
+    private static final long COUNTED_BITS = (1 << 14) - 1;
 
     final NodeRuntime runtime;
     final OperationLimit limit;
@@ -34,7 +34,8 @@ public final class Stores {
     private final BiFunction<String, StoreMode, ByteStore> byName;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private final Map<String, TypedStore<Document>> served = new ConcurrentHashMap<>();
-    private final AtomicLong ids;
+    private final RandomGenerator random;
+    private long idCount;
 
     /**
      * Creates the stores.
@@ -52,7 +53,8 @@ public final class Stores {
         this.clusterMillis = clusterMillis;
         this.byName = byName;
         this.window = new WriteWindow(runtime::nanoTime, runtime.answers());
-        this.ids = new AtomicLong(runtime.random("write-ids").nextLong());
+        this.random = runtime.random("write-ids");
+        this.idCount = random.nextLong();
     }
 
     /** See {@link io.dynamo.api.Dynamo#store}. */
@@ -103,8 +105,12 @@ public final class Stores {
         }
     }
 
+    /** Returns an id that cannot be guessed from others. */
     public WriteId newWriteId() {
-        return new WriteId(millis(), ids.addAndGet(STEP));
+        long millis = millis();
+        synchronized (random) {
+            return new WriteId(millis, random.nextLong() & ~COUNTED_BITS | idCount++ & COUNTED_BITS);
+        }
     }
 
     long millis() {

@@ -1,6 +1,5 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.api.WriteId;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageException;
@@ -40,7 +39,7 @@ public final class CommitBatch {
     }
 
     /** A write id stored by this batch. */
-    record Remembered(WriteId id, WriteIdEntry entry) {}
+    record Remembered(IdempotencyIndex.StoreWriteId id, WriteIdEntry entry) {}
 
     /** Returns the writes, so that the caller can add to them. */
     public WriteBatch writes() {

@@ -18,16 +18,21 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers the ids of recent writes that may be retried, so that a retry does not write twice. Confined to the lane. */
+/**
+ * Remembers the ids of recent writes that may be retried, so that a retry does not write twice. An id counts within its
+ * store, so that a client can neither detect nor block the writes of another store. Confined to the lane.
+ */
 final class IdempotencyIndex {
 
     private final StorageEngine engine;
     // Ids that are not durable yet. The staged records do not suffice: the version with the id may be overwritten
     // already.
-    private final Map<WriteId, WriteIdEntry> uncommitted = new LinkedHashMap<>();
+    private final Map<StoreWriteId, WriteIdEntry> uncommitted = new LinkedHashMap<>();
     private final ReplacedWrites replaced = new ReplacedWrites();
     // For each partition that may contain write ids, the times that they may have.
     private final Map<Integer, Span> spans = new TreeMap<>();
+
+    record StoreWriteId(String store, WriteId id) {}
 
     /** The times from {@code first} to {@code last}, both included, in milliseconds since 1970. */
     private record Span(long first, long last) {
@@ -52,12 +57,11 @@ final class IdempotencyIndex {
     Dot find(StoredKey key, WriteId id) {
         WriteIdEntry known = entry(key, id);
         if (known == null) {
-            return replaced.find(id);
+            return replaced.find(key.store(), id);
         }
         if (!Arrays.equals(known.key(), key.bytes())) {
             throw new WriteIdException(
-                    "write id " + id + " was used for " + StoredKey.parse(known.key()) + " and cannot be used for "
-                            + key + ": use a new one",
+                    "write id " + id + " was used for another key and cannot be used for " + key + ": use a new one",
                     Outcome.NOT_APPLIED,
                     id);
         }
@@ -65,20 +69,20 @@ final class IdempotencyIndex {
     }
 
     private @Nullable WriteIdEntry entry(StoredKey key, WriteId id) {
-        WriteIdEntry known = uncommitted.get(id);
+        WriteIdEntry known = uncommitted.get(new StoreWriteId(key.store(), id));
         if (known == null) {
-            byte[] entry = engine.get(KeySpace.WRITE_IDS, WriteIdEntry.key(key.partition(), id));
+            byte[] entry = engine.get(KeySpace.WRITE_IDS, WriteIdEntry.key(key.partition(), id, key.store()));
             known = entry == null ? null : WriteIdEntry.decode(entry);
         }
         return known;
     }
 
     /** Remembers the versions that a change of a record has replaced, unless its batch fails. */
-    void replaced(CommitBatch batch, VersionSet before, VersionSet after) {
-        replaced.add(before, after);
+    void replaced(CommitBatch batch, StoredKey key, VersionSet before, VersionSet after) {
+        replaced.add(key.store(), before, after);
         batch.follow(hasFailed -> {
             if (hasFailed) {
-                replaced.remove(before, after);
+                replaced.remove(key.store(), before, after);
             }
         });
     }
@@ -103,7 +107,7 @@ final class IdempotencyIndex {
     @Nullable
     Dot first(StoredKey key, WriteId id) {
         WriteIdEntry entry = entry(key, id);
-        return entry != null && Arrays.equals(entry.key(), key.bytes()) ? entry.dot() : replaced.find(id);
+        return entry != null && Arrays.equals(entry.key(), key.bytes()) ? entry.dot() : replaced.find(key.store(), id);
     }
 
     /**
@@ -136,9 +140,10 @@ final class IdempotencyIndex {
     void add(CommitBatch batch, StoredKey key, WriteId id, Dot dot) {
         spans.merge(key.partition(), new Span(id.epochMillis(), id.epochMillis()), Span::join);
         WriteIdEntry entry = new WriteIdEntry(dot, key.bytes());
-        batch.writes.put(KeySpace.WRITE_IDS, WriteIdEntry.key(key.partition(), id), entry.encode());
-        batch.ids.add(new CommitBatch.Remembered(id, entry));
-        uncommitted.put(id, entry);
+        batch.writes.put(KeySpace.WRITE_IDS, WriteIdEntry.key(key.partition(), id, key.store()), entry.encode());
+        StoreWriteId inStore = new StoreWriteId(key.store(), id);
+        batch.ids.add(new CommitBatch.Remembered(inStore, entry));
+        uncommitted.put(inStore, entry);
     }
 
     void mayBeIn(int partition) {
@@ -171,8 +176,8 @@ final class IdempotencyIndex {
         }
         batch.writes.deleteRange(
                 KeySpace.WRITE_IDS,
-                WriteIdEntry.key(partition, new WriteId(span.first(), 0)),
-                StoredKey.after(WriteIdEntry.key(partition, new WriteId(span.last(), -1))));
+                WriteIdEntry.key(partition, new WriteId(span.first(), 0), ""),
+                StoredKey.endOf(WriteIdEntry.key(partition, new WriteId(span.last(), -1), "")));
         batch.follow(hasFailed -> {
             if (hasFailed) {
                 spans.merge(partition, span, Span::join);

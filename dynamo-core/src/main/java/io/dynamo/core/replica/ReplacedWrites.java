@@ -14,27 +14,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplacedWrites {
 
-    /** At most 800 KiB: a write takes the place of an earlier one. */
+    /** At most 940 KiB: a write takes the place of an earlier one. */
     private static final int ENTRIES = 1 << 14;
 
     private static final int ENTRIES_OF_A_PAGE = 8;
 
-    private static final int WIDTH = 6;
+    private static final int WIDTH = 7;
 
-    // Write id and dot of each entry, side by side. A page exists from its first entry on: a node with few writes stays
-    // small.
+    // Write id, dot and hash of the store's name of each entry, side by side. A page exists from its first entry on:
+    // a node with few writes stays small.
     private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_OF_A_PAGE][];
 
     /** Adds the versions that a change of a record has replaced. */
-    void add(VersionSet before, VersionSet after) {
+    void add(String store, VersionSet before, VersionSet after) {
         for (Version version : before.versions()) {
             if (after.isReplaced(version.dot())) {
-                add(version.writeId(), version.dot());
+                add(store, version.writeId(), version.dot());
             }
         }
     }
 
-    private void add(WriteId id, Dot dot) {
+    private void add(String store, WriteId id, Dot dot) {
         int page = page(id);
         long[] entries = pages[page];
         if (entries == null) {
@@ -48,14 +48,15 @@ final class ReplacedWrites {
         entries[at + 3] = dot.actor().incarnationLow();
         entries[at + 4] = dot.actor().number();
         entries[at + 5] = dot.counter();
+        entries[at + 6] = store.hashCode();
     }
 
     /** Takes back {@link #add}, because the change was not committed. */
-    void remove(VersionSet before, VersionSet after) {
+    void remove(String store, VersionSet before, VersionSet after) {
         for (Version version : before.versions()) {
             WriteId id = version.writeId();
             long[] entries = pages[page(id)];
-            if (entries != null && after.isReplaced(version.dot()) && find(id) != null) {
+            if (entries != null && after.isReplaced(version.dot()) && find(store, id) != null) {
                 Arrays.fill(entries, place(id), place(id) + WIDTH, 0);
             }
         }
@@ -63,13 +64,16 @@ final class ReplacedWrites {
 
     /** Returns the dot of a replaced version; null if its write is not remembered. */
     @Nullable
-    Dot find(WriteId id) {
+    Dot find(String store, WriteId id) {
         long[] entries = pages[page(id)];
         if (entries == null) {
             return null;
         }
         int at = place(id);
-        boolean isThere = entries[at + 5] != 0 && entries[at] == id.epochMillis() && entries[at + 1] == id.random();
+        boolean isThere = entries[at + 5] != 0
+                && entries[at] == id.epochMillis()
+                && entries[at + 1] == id.random()
+                && entries[at + 6] == store.hashCode();
         return isThere ? new Dot(new Actor(entries[at + 2], entries[at + 3], entries[at + 4]), entries[at + 5]) : null;
     }
 

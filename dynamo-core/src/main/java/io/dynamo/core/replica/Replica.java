@@ -463,7 +463,7 @@ public final class Replica {
             participant.staged(key, before, after, isOwned, batch);
         }
         after.putInto(batch.writes, key, isOwned);
-        writeIds.replaced(batch, before.set(), after.set());
+        writeIds.replaced(batch, key, before.set(), after.set());
         batch.keys.add(key);
         batch.raiseTo(durability);
         staged.put(key, isOwned, after, batch, isAhead);

@@ -4,10 +4,11 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Dot;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Stores the dot of a write under its write id: {@code [partition][time][random] -> [dot][key]}. The expired entries of
+ * Stores the dot of a write under its write id: {@code [partition][time][random][store] -> [dot][key]}. The expired entries of
  * a partition are one range of keys.
  *
  * @param key the engine's key of the record
@@ -18,11 +19,13 @@ record WriteIdEntry(Dot dot, byte[] key) {
     private static final int KEY_BYTES = Short.BYTES + 2 * Long.BYTES;
     private static final int DOT_BYTES = 4 * Long.BYTES;
 
-    static byte[] key(int partition, WriteId id) {
-        return ByteBuffer.allocate(KEY_BYTES)
+    static byte[] key(int partition, WriteId id, String store) {
+        byte[] name = store.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(KEY_BYTES + name.length)
                 .putShort((short) partition)
                 .putLong(id.epochMillis())
                 .putLong(id.random())
+                .put(name)
                 .array();
     }
 

@@ -38,7 +38,7 @@ class IdempotencyIndexTest {
 
     @Test
     void repeat_whoseFirstAttemptWasReplaced_isReplaced() {
-        index.replaced(new CommitBatch(), first, successor);
+        index.replaced(new CommitBatch(), KEY, first, successor);
         assertThat(index.isReplaced(KEY, successor, ID)).isTrue();
         VersionSet merged = successor.merge(repeat.replacingRepeats(id -> index.isReplaced(KEY, successor, id)));
         assertThat(merged.versions()).isEqualTo(successor.versions());
@@ -51,15 +51,15 @@ class IdempotencyIndexTest {
         assertThat(index.isReplaced(KEY, successor, ID))
                 .as("nobody knows the write")
                 .isFalse();
-        index.replaced(new CommitBatch(), first, successor);
+        index.replaced(new CommitBatch(), KEY, first, successor);
         assertThat(index.isReplaced(KEY, first, ID)).isFalse();
     }
 
     @Test
     void failedCommit_forgetsOnlyWhatItReplaced() {
         CommitBatch failed = new CommitBatch();
-        index.replaced(new CommitBatch(), first, successor);
-        index.replaced(failed, successor, write(successor, new Dot(new Actor(3, 3, 3), 1), new WriteId(7, 7)));
+        index.replaced(new CommitBatch(), KEY, first, successor);
+        index.replaced(failed, KEY, successor, write(successor, new Dot(new Actor(3, 3, 3), 1), new WriteId(7, 7)));
 
         fail(failed);
 
@@ -121,7 +121,7 @@ class IdempotencyIndexTest {
     }
 
     private static boolean covers(WriteBatch.Change range, long millis) {
-        byte[] key = WriteIdEntry.key(KEY.partition(), new WriteId(millis, -1));
+        byte[] key = WriteIdEntry.key(KEY.partition(), new WriteId(millis, -1), KEY.store());
         return Arrays.compareUnsigned(range.key(), key) <= 0 && Arrays.compareUnsigned(key, range.end()) < 0;
     }
 }

@@ -8,10 +8,13 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -19,6 +22,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A write that is sent twice is applied once (traps T31). */
@@ -426,8 +430,8 @@ class WriteIdTest {
             assertThatThrownBy(() -> cluster.text("a").put(other, "one", Context.none(), Option.retryOf(ID)))
                     .isInstanceOf(WriteIdException.class)
                     .hasMessageContaining(ID.toString())
-                    .hasMessageContaining("notes/" + key)
-                    .hasMessageContaining("notes/" + other);
+                    .hasMessageEndingWith(
+                            "was used for another key and cannot be used for notes/" + other + ": use a new one");
             assertThat(cluster.held("a", other).isEmpty()).isTrue();
         }
     }
@@ -454,6 +458,40 @@ class WriteIdTest {
                                     ((PutReplicaRequest) sent.message()).set().versions())
                             .extracting(version -> version.writeId())
                             .containsExactly(id));
+        }
+    }
+
+    /** A refusal, or the dot of a repeat in the receipt, would show that the other store had this write. */
+    @Test
+    void writeId_usedInAnotherStore_isLikeANewOne() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Store<String> shop = cluster.node("a").store("shop", TestCluster.TEXT, Reconciler.siblings());
+            WriteResult stored = cluster.text("a").put("k", "one", Context.none(), Option.writeId(ID));
+            WriteResult replaced = cluster.text("a").put("k", "two", stored.context());
+            cluster.text("a").put("k", "three", replaced.context());
+
+            for (WriteId id : List.of(replaced.id(), ID)) {
+                Context receipt = shop.put("k", "mine", Context.none(), Option.writeId(id))
+                        .context();
+                assertThat(TestCluster.seen(receipt).contains(Dot.ofRepeat(id))).isFalse();
+            }
+
+            cluster.text("a").put("k", "one", Context.none(), Option.retryOf(ID));
+            assertThat(cluster.text("a").get("k").siblings()).containsExactly("three");
+        }
+    }
+
+    @Test
+    void writeIds_ofOneNode_haveNoCommonStep() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            long[] ids = IntStream.range(0, 3)
+                    .mapToLong(i -> cluster.text("a")
+                            .put("k" + i, "v", Context.none())
+                            .id()
+                            .random())
+                    .toArray();
+
+            assertThat(ids[2] - ids[1]).isNotEqualTo(ids[1] - ids[0]);
         }
     }
 }
