@@ -23,9 +23,14 @@ public sealed interface Question<A> {
     /** The most elements of a list in a question. */
     int ELEMENTS_MAX = 256;
 
-    /** Returns the store whose keys or values the answer reveals; empty if there is none. */
-    default String reveals() {
+    /** Returns the store that the question is about; empty if there is none. */
+    default String store() {
         return "";
+    }
+
+    /** Returns the store that the caller must be allowed to read; empty if the answer depends on the contents of none. */
+    default String reveals() {
+        return store();
     }
 
     @SuppressWarnings("unchecked") // it is read as the type that the record declares
@@ -53,7 +58,12 @@ public sealed interface Question<A> {
 
     record Owners() implements Question<Placement> {}
 
-    record Places(String store, List<String> keys) implements Question<List<PlacedKey>> {}
+    record Places(String store, List<String> keys) implements Question<List<PlacedKey>> {
+        @Override
+        public String reveals() {
+            return "";
+        }
+    }
 
     record Roots(String store) implements Question<List<Root>> {}
 
@@ -63,12 +73,7 @@ public sealed interface Question<A> {
     record Leaves(String store, int partition, String path, List<String> known) implements Question<List<Leaf>> {}
 
     /** Asks for a page of the keys that have a value; see {@link io.dynamo.spi.ByteStore#keys}. */
-    record Keys(String store, byte[] page) implements Question<KeyPage> {
-        @Override
-        public String reveals() {
-            return store;
-        }
-    }
+    record Keys(String store, byte[] page) implements Question<KeyPage> {}
 
     record KeyPage(List<String> keys, byte[] next) {}
 
@@ -77,12 +82,7 @@ public sealed interface Question<A> {
      *
      * @param withValues if false, each value is replaced by a text like {@code (12 bytes)}, as a large one always is
      */
-    record Get(String store, String key, boolean withValues) implements Question<Siblings> {
-        @Override
-        public String reveals() {
-            return withValues ? store : "";
-        }
-    }
+    record Get(String store, String key, boolean withValues) implements Question<Siblings> {}
 
     record Siblings(List<byte[]> values, String context) {}
 
@@ -107,7 +107,7 @@ public sealed interface Question<A> {
 
         @Override
         public String reveals() {
-            return withValues ? store : "";
+            return withValues || !keys.isEmpty() ? store : "";
         }
     }
 

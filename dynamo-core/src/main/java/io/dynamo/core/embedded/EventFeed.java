@@ -6,6 +6,7 @@ import io.dynamo.api.LocalRecord.LocalVersion;
 import io.dynamo.api.NodeEvent;
 import io.dynamo.api.NodeEvent.EventsLost;
 import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.internal.Question.Batch;
 import io.dynamo.internal.Question.Events;
@@ -89,6 +90,17 @@ final class EventFeed {
                 new LocalRecord(store, all.key(), versions, all.clock(), all.detached(), all.hintFor()));
     }
 
+    /** Hides the tree nodes of stores for which the caller has not shown the right to read. */
+    private ReplicasCompared shown(ReplicasCompared all) {
+        boolean mayRead = withValues || !watched.isEmpty();
+        List<String> path = all.path().stream()
+                .map(node -> mayRead && node.startsWith(store + '/') ? node : "hidden")
+                .distinct()
+                .toList();
+        return new ReplicasCompared(
+                all.node(), all.at(), all.partition(), all.with(), all.hashesCompared(), path, all.keysDiffering());
+    }
+
     /** Returns one of a key's values, or its size in words. */
     static byte[] shown(byte[] value, int siblings, boolean withValues) {
         return withValues && value.length <= VALUE_BYTES_MAX / siblings
@@ -98,6 +110,10 @@ final class EventFeed {
 
     /** Returns the next batch, or the last one again if that has not arrived. */
     Batch fetch(Events question) {
+        if (question.reveals().isEmpty() && !watched.isEmpty()) {
+            // Its caller may lack the right to read the events of these keys.
+            throw new IllegalArgumentException("watched keys = 0; allowed: at least 1, or a new feed");
+        }
         fetchedNanos = core.runtime().nanoTime();
         if (number == 0 || question.received() == number) {
             number++;
@@ -111,7 +127,7 @@ final class EventFeed {
         List<NodeEvent> events = new ArrayList<>();
         int taken = 0;
         for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
-            events.add(next.event());
+            events.add(next.event() instanceof ReplicasCompared compared ? shown(compared) : next.event());
             taken += next.bytes();
         }
         long missed = lost.getAndSet(0);

@@ -51,7 +51,11 @@ public final class StopReason {
         // Before anything else, as with a full heap everything else may fail: even the first use of a text constant.
         isBroken = true;
         if (reason.isEmpty()) {
-            reason = BROKEN + ": " + cause;
+            // Every client may see the reason, and the message of an exception may name a key.
+            reason = BROKEN + ": "
+                    + (cause instanceof VirtualMachineError
+                            ? cause
+                            : cause.getClass().getName() + ", see the log");
         }
         if (cause instanceof VirtualMachineError) {
             LOG.error("node {}: stopped, as the JVM lacked memory or stack for a task: restart the node", node, cause);

@@ -21,4 +21,11 @@ class StopReasonTest {
         assertThatThrownBy(() -> reason.broken(full)).isSameAs(full);
         assertThat(reason.get()).startsWith(StopReason.BROKEN).contains("lacked memory");
     }
+
+    @Test
+    void reason_whichEveryClientSees_omitsTheMessageOfAnException() {
+        StopReason reason = new StopReason("a");
+        reason.broken(new IllegalStateException("wages/alice"));
+        assertThat(reason.get()).contains("IllegalStateException").doesNotContain("alice");
+    }
 }

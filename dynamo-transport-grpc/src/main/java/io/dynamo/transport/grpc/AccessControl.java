@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.DeleteRequest;
+import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.service.CallsService;
 import io.dynamo.spi.ClientService;
 import io.dynamo.transport.grpc.Rights.Right;
@@ -155,7 +157,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("store");
         String store = field == null ? Rights.ALL : (String) request.getField(field);
         boolean mayWrite = rights.allow(names, Right.WRITE, store);
-        String missing = missing(names, RULES.get(method), store, mayWrite);
+        Rule rule = isTracedWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
+        String missing = missing(names, rule, store, mayWrite);
         if (missing != null && !isMember(names)) {
             throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
                     + ": see transport.grpc.access on the nodes");
@@ -165,6 +168,13 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
                 ? request
                 : request.toBuilder().clearField(mode).build();
+    }
+
+    /** The trace of a write lists all versions of its key. */
+    private static boolean isTracedWrite(Message request) {
+        return request instanceof PutRequest put && put.getOptions().getTrace()
+                || request instanceof DeleteRequest delete
+                        && delete.getOptions().getTrace();
     }
 
     private @Nullable String missing(List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {

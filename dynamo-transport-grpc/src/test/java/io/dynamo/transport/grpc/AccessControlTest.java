@@ -15,6 +15,8 @@ import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreMode;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.testkit.FreePorts;
@@ -144,6 +146,18 @@ class AccessControlTest {
                 .contains("access.shop.read.0 = cart* (test); allowed: whole names of stores")
                 .contains("access.shop.wirte.0 = carts (test): unknown key")
                 .contains("access needs them");
+    }
+
+    @Test
+    void traceOfAWrite_needsTheRightToRead() {
+        WriteOptions traced = WriteOptions.newBuilder().setTrace(true).build();
+        PutRequest put =
+                PutRequest.newBuilder().setStore("carts").setOptions(traced).build();
+
+        assertThat(control(ACCESS).check(List.of("shop.example.com"), "dynamo.v1.KeyValue/Put", put))
+                .isSameAs(put);
+        assertThat(catchThrowable(() -> control(ACCESS).check(List.of("writer"), "dynamo.v1.KeyValue/Put", put)))
+                .hasMessageContaining("the right to read store carts");
     }
 
     private static boolean isAllowed(AccessControl control, String name, String method, String store) {

@@ -156,7 +156,7 @@ class ClientTlsIT {
     }
 
     @Test
-    void dashboard_needsAdmin_andForValuesTheRightToRead() throws Exception {
+    void dashboard_needsAdmin_andForTheContentsOfAStoreTheRightToRead() throws Exception {
         Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
         int port = FreePorts.inARow(1);
         DynamoConfig config = node(port, node, trust)
@@ -174,10 +174,16 @@ class ClientTlsIT {
                             .join())
                     .hasMessageContaining("the right admin");
             assertThat(ask.apply(new Question.Get("prices", "k", true))).isNotNull();
-            assertThat(ask.apply(new Question.Get("wages", "k", false))).isNotNull();
+            assertThat(ask.apply(new Question.Events(2, 0, "wages", List.of(), false)))
+                    .isNotNull();
             for (Question<?> revealing : List.of(
                     new Question.Get("wages", "k", true),
+                    new Question.Get("wages", "k", false),
+                    new Question.Roots("wages"),
+                    new Question.Tree("wages", 0, ""),
+                    new Question.Leaves("wages", 0, "", List.of()),
                     new Question.Keys("wages", new byte[0]),
+                    new Question.Events(1, 0, "wages", List.of("k"), false),
                     new Question.Events(1, 0, "wages", List.of("k"), true))) {
                 assertThatThrownBy(() -> ask.apply(revealing)).hasMessageContaining("to read store wages");
             }

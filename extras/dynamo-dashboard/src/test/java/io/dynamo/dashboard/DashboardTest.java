@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
@@ -14,9 +16,11 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.dashboard.http.Json;
+import io.dynamo.internal.Inspection;
 import io.dynamo.internal.Question;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.awaitility.core.ThrowingRunnable;
@@ -194,6 +200,35 @@ class DashboardTest {
             System.gc();
             assertThat(closed.get()).isNull();
         });
+    }
+
+    @Test
+    void adminWithoutTheRightToRead_isRefusedKeysAndTrees_andKeepsThePage() throws IOException {
+        ClusterAdmin admin = cluster.node("a").admin();
+        AtomicInteger deniedFeeds = new AtomicInteger();
+        Object limited = Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterAdmin.class, Inspection.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("ask")
+                            && !((Question<?>) arguments[1]).reveals().isEmpty()) {
+                        deniedFeeds.addAndGet(arguments[1] instanceof Question.Events ? 1 : 0);
+                        return CompletableFuture.failedFuture(new SecurityException("lacks the right to read"));
+                    }
+                    return method.invoke(admin, arguments);
+                });
+        Dynamo client = (Dynamo) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Dynamo.class}, (proxy, method, arguments) -> limited);
+        try (Dashboard console = Dashboard.start(client, 0)) {
+            for (String path : List.of("data/alice", "merkle", "merkle?key=alice&a=B&b=C")) {
+                assertThat(send(console, "GET /stores/wages/api/" + path, "Host: localhost"))
+                        .startsWith("HTTP/1.1 403")
+                        .contains("the right to read");
+            }
+            assertThat(send(console, "GET /stores/wages/api/ring", "Host: localhost"))
+                    .startsWith("HTTP/1.1 200");
+            assertThat(deniedFeeds).hasValue(0);
+        }
     }
 
     /** Returns a reference to an object that only the dashboard holds. */

@@ -225,6 +225,10 @@ public final class InspectedCluster implements ClusterBackend {
     /** Returns when the members watch the key, so that the next request for it is traced. */
     @Override
     public void watch(String key) {
+        if (watched.all().isEmpty()) {
+            // Throws without the right to read the store. With a watched key, the members would deny all events.
+            new InspectedNode(this, anyNode().view()).answer(new Question.Tree(store, 0, ""));
+        }
         watched.add(key, added -> fetch(feeds.values().stream().filter(feed -> feed.view.isPresent())), evicted -> {});
     }
 

@@ -31,7 +31,7 @@ record InspectedNode(InspectedCluster cluster, ClusterView view) implements Node
         return cluster.ask(view.node(), question);
     }
 
-    private <A> A answer(Question<A> question) {
+    <A> A answer(Question<A> question) {
         try {
             return ask(question).join();
         } catch (CompletionException e) {

@@ -131,6 +131,9 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
                     .completeOnTimeout(List.of(), ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
+            if (e.getCause() instanceof SecurityException denied) {
+                throw denied;
+            }
             return List.of();
         }
     }

@@ -122,7 +122,12 @@ final class MerkleApi {
         // A node that fails, or answers too late, is listed as not asked.
         CompletableFuture.allOf(answers)
                 .orTimeout(ROOTS_SECONDS_MAX, TimeUnit.SECONDS)
-                .exceptionally(failure -> null)
+                .exceptionally(failure -> {
+                    if (failure.getCause() instanceof SecurityException denied) {
+                        throw denied;
+                    }
+                    return null;
+                })
                 .join();
         return RingComparison.of(members, Map.copyOf(roots));
     }

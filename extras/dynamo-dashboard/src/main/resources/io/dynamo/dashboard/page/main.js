@@ -463,7 +463,7 @@ function whisper() {
 async function compareAll() {
   if (page.isComparing) return;
   page.isComparing = true;
-  const found = page.tab === "trees" ? await cluster.compareAll().catch(() => undefined) : undefined;
+  const found = page.tab === "trees" ? await cluster.compareAll().catch((e) => { if (e.problem?.status === 403) say(e.problem.title, e.message); return undefined; }) : undefined;
   page.isComparing = false;
   if (JSON.stringify(found) === JSON.stringify(cluster.wholeRing)) return;
   cluster.wholeRing = found;

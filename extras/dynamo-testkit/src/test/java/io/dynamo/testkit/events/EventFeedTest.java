@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Context;
 import io.dynamo.api.NodeEvent.EventsLost;
 import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.api.NodeEvent.RequestDone;
 import io.dynamo.api.Option;
 import io.dynamo.internal.Inspection;
@@ -124,5 +125,30 @@ class EventFeedTest {
 
         assertThat(cluster.core("b").events().isHeard(RequestDone.class)).isFalse();
         assertThat(fetch(1).number()).as("a new feed").isEqualTo(1);
+    }
+
+    @Test
+    void feed_withWatchedKeys_isNotGivenToAQuestionThatNeedsNoRight() {
+        assertThat(ask(new Events(1, 0, "notes", List.of("k"), false))).isCompleted();
+
+        assertThat(ask(new Events(1, 1, "notes", List.of(), false))).isCompletedExceptionally();
+    }
+
+    @Test
+    void comparison_showsNoTreeOfAnotherStore() {
+        Events withoutRights = new Events(2, 1, "notes", List.of(), false);
+        ask(withoutRights);
+        fetch(0);
+        List<String> path = List.of("notes/root", "wages/root", "wages/3");
+        cluster.core("b")
+                .events()
+                .emit(ReplicasCompared.class, (node, at) -> new ReplicasCompared(node, at, 0, "c", 1, path, 1));
+
+        assertThat(all(fetch(1), ReplicasCompared.class))
+                .flatMap(ReplicasCompared::path)
+                .containsExactly("notes/root", "hidden");
+        assertThat(all(ask(withoutRights).getNow(null), ReplicasCompared.class))
+                .flatMap(ReplicasCompared::path)
+                .containsExactly("hidden");
     }
 }
