@@ -315,7 +315,8 @@ final class PartitionRecovery {
             unconfirmed.remove(partition);
             uncopied.remove(partition);
             done.remove(partition);
-            if (!kept.remove(partition) && recovery.isAfterLoss()) {
+            // An old disk may list a partition that has moved since. It was compared with nobody, and is not lost.
+            if (!kept.remove(partition) && recovery.isAfterLoss() && scheduler.isOwner(partition)) {
                 lost.add(partition);
             }
             recovery.recovered(partition);

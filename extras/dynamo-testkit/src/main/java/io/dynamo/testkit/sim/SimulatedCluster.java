@@ -25,6 +25,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a whole cluster in virtual time, for deterministic tests. Time passes only during blocking calls of its nodes,
@@ -45,6 +47,7 @@ public final class SimulatedCluster {
     /** The name of the last-write-wins store, in a cluster with the simulator's own settings. */
     public static final String LWW_STORE = "latest";
 
+    private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
@@ -90,7 +93,8 @@ public final class SimulatedCluster {
      * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready.
      *
      * <p>Ids, addresses, seeds, zones and weights are the simulator's, and so are the network and the disks. Of the
-     * storage settings only one thing counts: a node with the memory engine loses its data when it stops.
+     * storage settings only one thing counts: a node with the memory engine loses its data when it stops. Without
+     * {@code storage.engine} the nodes have disks, as under {@code dynamo serve}, and a warning says so.
      *
      * @param seed the seed of all random decisions
      * @param nodes the number of nodes, 1 to 26; they are named {@code a}, {@code b}, and so on
@@ -99,11 +103,22 @@ public final class SimulatedCluster {
      */
     public static SimulatedCluster start(long seed, int nodes, DynamoConfig config) {
         SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
-        SimulatedCluster cluster = new SimulatedCluster(seed, calm, Objects.requireNonNull(config, "config"));
+        SimulatedCluster cluster =
+                new SimulatedCluster(seed, calm, withEngine(Objects.requireNonNull(config, "config")));
         if (!cluster.settle()) {
             throw new IllegalStateException("the nodes are not ready after " + SETTLE_LIMIT + " of virtual time");
         }
         return cluster;
+    }
+
+    private static DynamoConfig withEngine(DynamoConfig config) {
+        if (config.get("storage.engine").isPresent()) {
+            return config;
+        }
+        LOG.warn(
+                "storage.engine is not set: simulating rocksdb, the default of dynamo serve. An embedded node"
+                        + " defaults to memory, and loses its data when it stops: set storage.engine = memory to simulate that");
+        return config.with("storage.engine", "rocksdb");
     }
 
     void start(SimulatedMachine machine) {

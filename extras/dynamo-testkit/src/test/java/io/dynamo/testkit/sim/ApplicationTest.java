@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's configuration and blocking calls work on a simulated cluster. */
 class ApplicationTest {
-    private static final DynamoConfig IN_MEMORY = DynamoConfig.empty().with("cluster.partitions", 8);
+    private static final DynamoConfig NO_ENGINE = DynamoConfig.empty().with("cluster.partitions", 8);
+    private static final DynamoConfig IN_MEMORY = NO_ENGINE.with("storage.engine", "memory");
     private static final DynamoConfig ON_DISK = IN_MEMORY.with("storage.engine", "rocksdb");
 
     private static Store<String> notes(Dynamo dynamo) {
@@ -40,6 +42,7 @@ class ApplicationTest {
     @Test
     void powerCut_losesTheDataOfTheMemoryEngineOnly() {
         assertThat(afterPowerCut(ON_DISK)).contains("v");
+        assertThat(afterPowerCut(NO_ENGINE)).as("as under dynamo serve").contains("v");
         assertThat(afterPowerCut(IN_MEMORY)).isEmpty();
     }
 
@@ -50,6 +53,27 @@ class ApplicationTest {
         cluster.heal();
         assertThat(cluster.settle()).isTrue();
         return notes(cluster.open("a")).get("k").value();
+    }
+
+    /** In some runs the member begins to recover before it has dropped the partitions that have moved. */
+    @Test
+    @Tag("deep")
+    void member_onADiskFromBeforeAJoin_reportsNoDataLoss() {
+        for (long seed = 1; seed <= 15; seed++) {
+            SimulatedCluster cluster = SimulatedCluster.start(seed, 3, ON_DISK.with("cluster.partitions", 16));
+            Store<String> notes = notes(cluster.open("a"));
+            IntStream.range(0, 100).forEach(i -> notes.put("key-" + i, "value", Option.w(3)));
+            cluster.keepCopy("b");
+            cluster.join();
+            cluster.run(Duration.ofSeconds(30));
+            cluster.putBackCopy("b");
+            cluster.restart("b");
+
+            assertThat(cluster.settle()).isTrue();
+            assertThat(cluster.core("b").figures().exchanges().lost())
+                    .as("seed %d", seed)
+                    .isZero();
+        }
     }
 
     @Test
