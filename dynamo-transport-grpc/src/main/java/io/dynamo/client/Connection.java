@@ -43,10 +43,10 @@ final class Connection {
         ring = new RingCache(settings, channels);
     }
 
-    static Connection open(ClientSettings settings) {
+    static Connection open(ClientSettings settings, boolean waits) {
         Connection connection = new Connection(settings);
         try {
-            connection.ring.first();
+            connection.ring.first(waits);
             connection.ring.refreshLater(connection.timer);
             var unused = connection.timer.scheduleWithFixedDelay(
                     connection.channels::retry, RETRY_MILLIS, RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -35,8 +35,9 @@ public final class DynamoClient implements Dynamo {
     private final ClusterAdmin admin;
     private final Stores stores;
 
-    private DynamoClient(ClientSettings settings) {
-        this.connection = Connection.open(settings);
+    private DynamoClient(DynamoConfig config, boolean waits) {
+        ClientSettings settings = ClientSettings.read(Objects.requireNonNull(config, "config"));
+        this.connection = Connection.open(settings, waits);
         this.stores = new Stores(
                 connection.runtime(),
                 new OperationLimit(settings.inFlightMax(), "client.in-flight", () -> {}),
@@ -57,7 +58,7 @@ public final class DynamoClient implements Dynamo {
     }
 
     /**
-     * Connects with the given settings.
+     * Connects with the given settings. Waits up to {@code client.connect-timeout} for a cluster that does not serve yet.
      *
      * @param config the settings under {@code client}; see {@code docs/client.md}
      * @throws ConfigException if any setting is wrong; lists every problem found
@@ -68,8 +69,12 @@ public final class DynamoClient implements Dynamo {
      *     call is not applied
      */
     public static DynamoClient connect(DynamoConfig config) {
-        Objects.requireNonNull(config, "config");
-        return new DynamoClient(ClientSettings.read(config));
+        return new DynamoClient(config, true);
+    }
+
+    /** Connects like {@link #connect(DynamoConfig)}, but does not wait for a cluster to start. For interactive tools. */
+    public static DynamoClient connectIfRunning(DynamoConfig config) {
+        return new DynamoClient(config, false);
     }
 
     /**
@@ -90,9 +95,10 @@ public final class DynamoClient implements Dynamo {
 
     @Override
     public Health health() {
+        HealthRequest request =
+                HealthRequest.newBuilder().setCluster(ring().cluster()).build();
         try {
-            HealthResponse node =
-                    connection.call("health", AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance());
+            HealthResponse node = connection.call("health", AdminGrpc.getHealthMethod(), request);
             return new Health(
                     node.getNode(),
                     node.getLive(),

@@ -42,20 +42,23 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(16);
 
     private final Connection connection;
+    private final String cluster;
 
     RemoteAdmin(Connection connection) {
         this.connection = connection;
+        this.cluster = connection.ring().cluster();
     }
 
     @Override
     public Membership members() {
-        return MembershipMapper.membership(
-                connection.call("members", AdminGrpc.getMembersMethod(), MembersRequest.getDefaultInstance()));
+        MembersRequest request = MembersRequest.newBuilder().setCluster(cluster).build();
+        return MembershipMapper.membership(connection.call("members", AdminGrpc.getMembersMethod(), request));
     }
 
     @Override
     public List<StoreView> stores() {
         RingRequest request = RingRequest.newBuilder()
+                .setCluster(cluster)
                 .setKnownDigest(connection.ring().digest())
                 .build();
         return connection.call("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
@@ -68,7 +71,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
         FailoverCall.Operation<StatusRequest, StatusResponse> operation = new FailoverCall.Operation<>(
                 "status",
                 AdminGrpc.getStatusMethod(),
-                again -> StatusRequest.getDefaultInstance(),
+                again -> StatusRequest.newBuilder().setCluster(cluster).build(),
                 null,
                 STATUS_LIMIT,
                 true);
@@ -92,6 +95,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     @Override
     public <A> CompletableFuture<A> ask(String member, Question<A> question) {
         InspectRequest request = InspectRequest.newBuilder()
+                .setCluster(cluster)
                 .setMember(member)
                 .setStore(question.reveals())
                 .setQuestion(ByteString.copyFrom(question.toBytes()))
@@ -133,7 +137,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 new FailoverCall.Operation<>(
                         "change of the cluster",
                         AdminGrpc.getChangeMethod(),
-                        again -> request,
+                        again -> request.toBuilder().setCluster(cluster).build(),
                         null,
                         limit,
                         // Not hedged: a change may take long.

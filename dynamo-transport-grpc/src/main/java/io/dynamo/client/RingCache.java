@@ -26,7 +26,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,27 +71,34 @@ final class RingCache {
      * Fetches the ring from the first seed that answers. The first call of a process is slow, as it loads and compiles
      * its code. So silent seeds are asked again within {@code client.connect-timeout}.
      *
+     * @param waits whether to ask again also if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster
      */
-    void first() {
+    void first(boolean waits) {
         List<Address> seeds = new ArrayList<>(settings.seeds());
         Collections.shuffle(seeds, ThreadLocalRandom.current());
         long startNanos = System.nanoTime();
-        while (true) {
-            List<ReplicaAnswer> tries = new ArrayList<>();
-            boolean isSlow = false;
+        long endNanos = startNanos + settings.connectTimeout().toNanos();
+        List<ReplicaAnswer> tries = new ArrayList<>();
+        boolean asksAgain;
+        do {
+            tries.clear();
+            asksAgain = false;
             for (Address seed : seeds) {
-                long leftNanos = settings.connectTimeout().toNanos() - (System.nanoTime() - startNanos);
                 try {
-                    take(seed, fetch(seed, Math.min(settings.timeout().toNanos(), leftNanos)));
-                    settleClock();
-                    return;
+                    take(seed, fetch(seed, Math.min(settings.timeout().toNanos(), endNanos - System.nanoTime())));
+                    asksAgain = waits && stores.getNotServing();
+                    if (!asksAgain) {
+                        break;
+                    }
                 } catch (StatusRuntimeException e) {
                     if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
                         throw new SecurityException(e.getStatus().getDescription(), e);
                     }
-                    isSlow |= e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+                    // Waiting does not repair a certificate.
+                    asksAgain |= waits && !(e.getCause() instanceof SSLException)
+                            || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
                     tries.add(new ReplicaAnswer(
                             seed.host() + ":" + seed.port(),
                             ReplicaAnswer.Status.UNREACHABLE,
@@ -97,12 +106,23 @@ final class RingCache {
                             reason(e.getStatus())));
                 }
             }
-            if (!isSlow
-                    || System.nanoTime() - startNanos
-                            >= settings.connectTimeout().toNanos()) {
-                throw new UnavailableException("no seed has answered: " + tries);
-            }
+        } while (asksAgain && pause(endNanos));
+        if (ring == null) {
+            String limit = asksAgain ? " within client.connect-timeout" : "";
+            throw new UnavailableException("no seed has answered" + limit + ": " + tries);
         }
+        settleClock();
+    }
+
+    /** Waits, and returns whether to ask again. A last attempt without enough time would hide why the others failed. */
+    private boolean pause(long endNanos) {
+        channels.retry();
+        boolean isLast = endNanos - System.nanoTime() < 2 * PAUSE_NANOS;
+        long untilNanos = isLast ? endNanos : System.nanoTime() + PAUSE_NANOS;
+        while (untilNanos - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(untilNanos - System.nanoTime());
+        }
+        return !isLast && !Thread.currentThread().isInterrupted();
     }
 
     private String reason(Status status) {

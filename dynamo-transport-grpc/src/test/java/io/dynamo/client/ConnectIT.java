@@ -3,10 +3,14 @@ package io.dynamo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Health;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.StoreQuorum;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,7 +54,7 @@ class ConnectIT {
         nodes.close();
     }
 
-    /** A node that answers only the third request, as on a machine that is still starting. */
+    /** A node that answers only the third request, and serves from the fourth, as in a cluster that is still starting. */
     private static final class SlowAtFirst extends AdminGrpc.AdminImplBase {
         private final AtomicInteger requests = new AtomicInteger();
         private final RingResponse ring;
@@ -61,14 +66,15 @@ class ConnectIT {
         @Override
         public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
             if (requests.incrementAndGet() > 2) {
-                answer.onNext(ring);
+                answer.onNext(
+                        ring.toBuilder().setNotServing(requests.get() == 3).build());
                 answer.onCompleted();
             }
         }
     }
 
     @Test
-    void seedThatIsSlowAtFirst_isAskedAgain() throws IOException {
+    void seedThatIsSlowAtFirst_isAskedAgain_untilItServes() throws IOException {
         ManagedChannel channel = nodes.channel("a");
         RingResponse ring = AdminGrpc.newBlockingStub(channel).ring(RingRequest.getDefaultInstance());
         channel.shutdownNow();
@@ -80,7 +86,7 @@ class ConnectIT {
         DynamoConfig config =
                 DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:" + server.getPort(), "client.timeout", "500ms"));
         try (DynamoClient client = DynamoClient.connect(config)) {
-            assertThat(service.requests).hasValueGreaterThan(2);
+            assertThat(service.requests).hasValueGreaterThan(3);
             assertThat(client).isNotNull();
         } finally {
             server.shutdownNow();
@@ -93,7 +99,7 @@ class ConnectIT {
     void seedThatHangsUp_errorNamesTheTlsSettings(boolean resets) throws IOException {
         try (ServerSocket seed = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             CompletableFuture<DynamoClient> connected = CompletableFuture.supplyAsync(
-                    () -> DynamoClient.connect("127.0.0.1:" + seed.getLocalPort()), task -> new Thread(task).start());
+                    () -> DynamoClient.connectIfRunning(seedAt(seed.getLocalPort())), task -> new Thread(task).start());
             try (Socket connection = seed.accept()) {
                 assertThat(connection.getInputStream().read()).isNotNegative();
                 connection.setSoLinger(true, 0);
@@ -107,10 +113,65 @@ class ConnectIT {
     }
 
     @Test
-    void seedThatIsDown_errorDoesNotBlameTls() {
-        assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + FreePorts.inARow(1)))
-                .hasMessageContaining("Connection refused")
+    void seedThatStaysDown_failsAfterTheTimeout_andErrorDoesNotBlameTls() {
+        DynamoConfig config = seedAt(FreePorts.inARow(1));
+        long startNanos = System.nanoTime();
+
+        assertThatThrownBy(() -> DynamoClient.connect(config.with("client.connect-timeout", "700ms")))
+                .hasMessageContainingAll("Connection refused", "client.connect-timeout")
                 .hasMessageNotContaining("client.tls");
+        assertThat(System.nanoTime() - startNanos).isGreaterThan(700_000_000);
+    }
+
+    @Test
+    void client_thatStartsBeforeItsCluster_waitsForIt() throws IOException {
+        int port = FreePorts.inARow(1);
+        CompletableFuture<DynamoClient> connected;
+        try (ServerSocket proxy = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+            connected = CompletableFuture.supplyAsync(
+                    () -> DynamoClient.connect("127.0.0.1:" + port), task -> new Thread(task).start());
+            proxy.accept().close();
+        }
+
+        try (DynamoNode node = nodeAt(port);
+                DynamoClient client = connected.join()) {
+            assertThat(client.health().node()).isEqualTo(node.id());
+        }
+    }
+
+    @Test
+    void client_ofAClusterThatWasCreatedAnew_isNotHealthy_andDoesNotAdministerTheNewOne() {
+        int port = FreePorts.inARow(1);
+        DynamoNode lost = nodeAt(port);
+        try (DynamoClient client = DynamoClient.connect("127.0.0.1:" + port)) {
+            lost.close();
+            try (DynamoNode anew = nodeAt(port)) {
+                Awaitility.await().until(() -> !client.health().problem().contains("no node has answered"));
+
+                assertThat(anew.health().serving()).isTrue();
+                assertThat(client.health()).returns(false, Health::serving).returns(false, Health::live);
+                ClusterAdmin admin = client.admin();
+                String advice = "restart the application";
+                assertThat(client.health().problem()).contains(advice);
+                assertThatThrownBy(admin::members).hasMessageContaining(advice);
+                assertThatThrownBy(admin::stores).hasMessageContaining(advice);
+                assertThatThrownBy(admin.status().toCompletableFuture()::join).hasMessageContaining(advice);
+                assertThatThrownBy(
+                                admin.change(new StoreQuorum("notes", 1, 1, 1)).toCompletableFuture()::join)
+                        .hasMessageContaining(advice);
+            }
+        }
+    }
+
+    private static DynamoNode nodeAt(int port) {
+        return DynamoNode.open(DynamoConfig.empty()
+                .with("transport.type", "grpc")
+                .with("transport.grpc.port", port)
+                .with("cluster.partitions", 8));
+    }
+
+    private static DynamoConfig seedAt(int port) {
+        return DynamoConfig.empty().with("client.seeds", "127.0.0.1:" + port);
     }
 
     @Test

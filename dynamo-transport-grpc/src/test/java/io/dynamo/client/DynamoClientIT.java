@@ -255,7 +255,7 @@ class DynamoClientIT {
 
     @Test
     void seeds_thatDoNotAnswer_orAreOfAnotherCluster_areNamed() {
-        assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:1"))
+        assertThatThrownBy(() -> DynamoClient.connectIfRunning(DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:1"))))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("127.0.0.1:1");
         DynamoConfig other = DynamoConfig.of(Map.of("client.seeds", nodes.seed("a"), "client.cluster", "shop"));

@@ -58,7 +58,8 @@ public final class ErrorMapper {
         private static final long serialVersionUID = 1L;
 
         public OtherClusterException(String asked, String own) {
-            super("cluster = \"" + asked + "\"; this node belongs to cluster \"" + own + "\"");
+            super("cluster = \"" + asked + "\"; this node belongs to cluster \"" + own
+                    + "\". If the cluster was created anew, connect again or restart the application");
         }
     }
 

@@ -46,7 +46,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void health(HealthRequest request, StreamObserver<HealthResponse> answer) {
-        answer(answer, node -> {
+        answer(request.getCluster(), answer, node -> {
             Health health = node.health();
             return HealthResponse.newBuilder()
                     .setNode(health.node())
@@ -61,11 +61,13 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void ring(RingRequest request, StreamObserver<RingResponse> answer) {
-        answer(answer, node -> {
+        answer(request.getCluster(), answer, node -> {
             RingView ring = node.ring();
+            Health health = node.health();
             RingResponse.Builder response = RingResponse.newBuilder()
                     .setCluster(node.cluster())
-                    .setNode(node.health().node())
+                    .setNode(health.node())
+                    .setNotServing(!health.serving())
                     .setNowMillis(ring.nowMillis())
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
@@ -92,7 +94,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void locate(LocateRequest request, StreamObserver<LocateResponse> answer) {
-        answer(answer, node -> {
+        answer(request.getCluster(), answer, node -> {
             Location location = node.locate(request.getKey());
             RingView ring = node.ring();
             LocateResponse.Builder response =
@@ -106,13 +108,16 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void members(MembersRequest request, StreamObserver<Membership> answer) {
-        answer(answer, node -> MembershipMapper.message(node.admin().members(), node.ringDigest()));
+        answer(
+                request.getCluster(),
+                answer,
+                node -> MembershipMapper.message(node.admin().members(), node.ringDigest()));
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
         try {
-            ClientService node = services.node();
+            ClientService node = services.node(request.getCluster());
             answerLater(answer, node.admin().status(), status -> StatusMapper.message(status, node.ringDigest()));
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofRead(e));
@@ -122,7 +127,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
         try {
-            ClientService node = services.node();
+            ClientService node = services.node(request.getCluster());
             ClusterChange change = MembershipMapper.change(request);
             var result =
                     request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
@@ -132,10 +137,10 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
     }
 
-    private <A> void answer(StreamObserver<A> answer, Function<ClientService, A> response) {
+    private <A> void answer(String cluster, StreamObserver<A> answer, Function<ClientService, A> response) {
         A done;
         try {
-            done = response.apply(services.node());
+            done = response.apply(services.node(cluster));
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofRead(e));
             return;
@@ -147,7 +152,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void inspect(InspectRequest request, StreamObserver<InspectResponse> answer) {
         try {
-            ClientService node = services.node();
+            ClientService node = services.node(request.getCluster());
             Question<?> question = Question.fromBytes(request.getQuestion().toByteArray());
             // The caller's rights were checked for the field.
             if (!question.reveals().equals(request.getStore())) {

@@ -103,9 +103,10 @@ class ClientTlsIT {
                             .get("k")
                             .value())
                     .contains("v");
-            assertThatThrownBy(() -> DynamoClient.connect(client(port, operator, trustOfClients)))
+            assertThatThrownBy(() -> DynamoClient.connectIfRunning(client(port, operator, trustOfClients)))
                     .isInstanceOf(UnavailableException.class);
-            assertThatThrownBy(() -> DynamoClient.connect("127.0.0.1:" + port))
+            assertThatThrownBy(() -> DynamoClient.connectIfRunning(
+                            DynamoConfig.empty().with("client.seeds", "127.0.0.1:" + port)))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageContaining("client.tls.cert");
         }

@@ -201,9 +201,12 @@ final class DynamoCommand extends ChangeCommands {
         out().println(name + "  n = " + quorum.n() + ", r = " + quorum.r() + ", w = " + quorum.w() + decided);
     }
 
+    /** A person at a terminal learns at once that no node runs. A script that sets a time limit waits for the cluster. */
     DynamoClient connect() {
-        return DynamoClient.connect(
-                Settings.over(DynamoConfig.empty()).ofClient().with("client.seeds", seeds()));
+        DynamoConfig config = Settings.over(DynamoConfig.empty()).ofClient().with("client.seeds", seeds());
+        return config.get("client.connect-timeout").isPresent()
+                ? DynamoClient.connect(config)
+                : DynamoClient.connectIfRunning(config);
     }
 
     private String seeds() {
