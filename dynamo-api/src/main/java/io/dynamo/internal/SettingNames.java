@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,6 +16,13 @@ import java.util.stream.Collectors;
  * {@code ready_timeout}, {@code READYTIMEOUT} and {@code READY_TIMEOUT} all stand for {@code ready-timeout}.
  */
 public final class SettingNames {
+    /** Begins the name of each environment variable that is a setting. */
+    public static final String VARIABLE_PREFIX = "DYNAMO_";
+
+    /** Matches {@code NAME=VALUE} of the variables that Kubernetes sets for each Service, also for one named dynamo. */
+    private static final Pattern OF_A_SERVICE =
+            Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
+
     /** Stands for the name of a store or profile, which keeps its spelling. */
     private static final String CHOSEN = "NAME";
 
@@ -30,6 +39,21 @@ public final class SettingNames {
             }
         }
         return given;
+    }
+
+    /** Returns the setting that an environment variable names, known or not; empty if the variable is another program's. */
+    public static Optional<String> ofVariable(String variable, String value) {
+        if (!variable.startsWith(VARIABLE_PREFIX)
+                || OF_A_SERVICE.matcher(variable + "=" + value).matches()) {
+            return Optional.empty();
+        }
+        String name = variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
+        return Optional.of(canonical(name.replace("__", "-").replace('_', '.')));
+    }
+
+    /** Returns whether a name is that of a setting. */
+    public static boolean isKnown(String name) {
+        return SPELLINGS.values().stream().anyMatch(known -> known.matcher(name).matches());
     }
 
     /** Returns whether a name begins as that of some setting does, for example with {@code cluster.}. */

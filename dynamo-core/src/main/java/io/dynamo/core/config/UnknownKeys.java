@@ -34,6 +34,9 @@ final class UnknownKeys {
 
     /** Returns the most similar known setting or section, with wildcards filled in from the unknown name. */
     static String nearest(String unknown) {
+        if (unknown.matches("seeds?")) {
+            return "cluster.seeds for a member, client.seeds for a client";
+        }
         String[] given = unknown.split("\\.", -1);
         // In stores.durability the name of the store is missing: it is not a store called durability.
         boolean endsInSetting = Schema.ALL.stream().anyMatch(one -> one.name().endsWith("." + given[given.length - 1]));

@@ -4,7 +4,6 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.SettingNames;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -13,35 +12,23 @@ import java.util.regex.Pattern;
 /** Collects the settings of a command: {@code DYNAMO_…} overrides the file, and {@code -Ddynamo.…} overrides both. */
 final class Settings {
 
-    private static final String PREFIX = "DYNAMO_";
+    private static final String PREFIX = SettingNames.VARIABLE_PREFIX;
     private static final String SEEDS = "cluster.seeds";
     private static final String CLIENT = "client.";
-
-    /** Matches {@code NAME=VALUE} of the variables that Kubernetes sets for each Service, also for one named dynamo. */
-    private static final Pattern OF_A_SERVICE =
-            Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
 
     private final Map<String, Setting> settings;
 
     Settings(DynamoConfig file, Map<String, String> variables, DynamoConfig properties) {
         settings = new LinkedHashMap<>(file.settings());
-        new TreeMap<>(variables).forEach((variable, value) -> {
-            if (variable.startsWith(PREFIX)
-                    && !OF_A_SERVICE.matcher(variable + "=" + value).matches()) {
-                override(nameOf(variable), new Setting(value, variable));
-            }
-        });
+        new TreeMap<>(variables)
+                .forEach((variable, value) -> SettingNames.ofVariable(variable, value)
+                        .ifPresent(name -> override(name, new Setting(value, variable))));
         properties.settings().forEach(this::override);
     }
 
     /** Lays the variables and system properties of this process over a file. */
     static Settings over(DynamoConfig file) {
         return new Settings(file, System.getenv(), DynamoConfig.empty().withSystemProperties());
-    }
-
-    private static String nameOf(String variable) {
-        String name = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT);
-        return SettingNames.canonical(name.replace("__", "-").replace('_', '.'));
     }
 
     /** Replaces a setting, or all elements of a list. Only a node's seeds have to be split: other lists take commas. */

@@ -1,11 +1,14 @@
 package io.dynamo.spring;
 
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.metrics.NodeMetrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -21,6 +24,8 @@ import org.springframework.core.env.Environment;
 /** Provides a {@link Dynamo} bean with health and metrics: a client if {@code dynamo.client.*} is set, else a node. */
 @AutoConfiguration
 public final class DynamoAutoConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(DynamoAutoConfiguration.class);
+
     DynamoAutoConfiguration() {}
 
     /**
@@ -32,7 +37,11 @@ public final class DynamoAutoConfiguration {
     @ConditionalOnMissingBean
     Dynamo dynamo(Environment environment) {
         DynamoProperties properties = new DynamoProperties(environment);
-        return properties.isClient() ? DynamoClient.connect(properties.config()) : DynamoNode.open(properties.config());
+        DynamoConfig config = properties.config();
+        if (!properties.isClient() && config.get("cluster.seeds.0").isEmpty()) {
+            LOG.info("Neither dynamo.client.seeds nor dynamo.cluster.seeds names a node: starting a single node");
+        }
+        return properties.isClient() ? DynamoClient.connect(config) : DynamoNode.open(config);
     }
 
     @Configuration(proxyBeanMethods = false)

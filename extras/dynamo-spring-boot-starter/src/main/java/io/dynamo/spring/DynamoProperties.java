@@ -9,14 +9,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -32,15 +35,27 @@ final class DynamoProperties {
 
     private static final String SESSIONS = "http-session";
 
+    /** Matches the system properties of the testkit, which an application's tests may set. */
+    private static final String OF_TESTS = "dynamo\\.(seed|docs\\.write|test\\..*)";
+
+    private final List<IterableConfigurationPropertySource> sources;
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Map<String, Setting> sessionSettings = new LinkedHashMap<>();
 
     /** Takes each setting from the first source that has it. A list counts as one setting, as it does in Spring. */
     DynamoProperties(Environment environment) {
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source instanceof IterableConfigurationPropertySource iterable) {
-                propertiesOf(iterable).forEach((name, elements) -> addIfAbsent(name, elements, environment));
-            }
+        sources = StreamSupport.stream(
+                        ConfigurationPropertySources.get(environment).spliterator(), false)
+                .filter(IterableConfigurationPropertySource.class::isInstance)
+                .map(IterableConfigurationPropertySource.class::cast)
+                .toList();
+        for (IterableConfigurationPropertySource source : sources) {
+            propertiesOf(source).forEach((name, elements) -> addIfAbsent(name, elements, environment));
+        }
+        // Spring cannot unset a property, so a profile turns the client off with empty seeds.
+        Setting seeds = settings.get("client.seeds");
+        if (seeds != null && seeds.text().isBlank()) {
+            settings.keySet().removeIf(name -> name.startsWith("client.") && SettingNames.isKnown(name));
         }
     }
 
@@ -94,16 +109,38 @@ final class DynamoProperties {
     }
 
     /** Returns the properties of one source by the name of their setting; a list has several. */
-    private static Map<String, List<ConfigurationProperty>> propertiesOf(IterableConfigurationPropertySource source) {
+    private Map<String, List<ConfigurationProperty>> propertiesOf(IterableConfigurationPropertySource source) {
         Map<String, List<ConfigurationProperty>> found = new LinkedHashMap<>();
         source.stream().filter(ROOT::isAncestorOf).sorted().forEach(property -> {
-            String name = settingName(property.isLastElementIndexed() ? property.getParent() : property);
             ConfigurationProperty value = source.getConfigurationProperty(property);
-            if (value != null && (!isShared(source) || SettingNames.isInKnownSection(name))) {
-                found.computeIfAbsent(name, absent -> new ArrayList<>()).add(value);
+            if (value != null
+                    && !(isSystemProperties(source) && property.toString().matches(OF_TESTS))) {
+                nameOf(value)
+                        .ifPresent(name -> found.computeIfAbsent(name, absent -> new ArrayList<>())
+                                .add(value));
             }
         });
         return found;
+    }
+
+    /** Reads a variable as the command does, except that it may be an element of a list, or fill a placeholder. */
+    private Optional<String> nameOf(ConfigurationProperty property) {
+        String given = property.getOrigin() instanceof PropertySourceOrigin origin ? origin.getPropertyName() : "";
+        if (given.startsWith(SettingNames.VARIABLE_PREFIX)) {
+            return SettingNames.ofVariable(
+                            given.replaceFirst("_\\d+_?$", ""),
+                            property.getValue().toString())
+                    .filter(name -> SettingNames.isKnown(name) || !fillsPlaceholder(given));
+        }
+        ConfigurationPropertyName name = property.getName();
+        return Optional.of(settingName(name.isLastElementIndexed() ? name.getParent() : name));
+    }
+
+    private boolean fillsPlaceholder(String variable) {
+        return sources.stream()
+                .flatMap(source -> source.stream().map(source::getConfigurationProperty))
+                .map(property -> property == null ? "" : property.getValue().toString())
+                .anyMatch(text -> text.contains("${" + variable + "}") || text.contains("${" + variable + ":"));
     }
 
     private static String settingName(ConfigurationPropertyName property) {
@@ -112,11 +149,9 @@ final class DynamoProperties {
                 .collect(Collectors.joining(".")));
     }
 
-    /** Returns whether other programs write to a source too. Kubernetes sets {@code DYNAMO_PORT} for a service "dynamo". */
-    private static boolean isShared(ConfigurationPropertySource source) {
+    private static boolean isSystemProperties(ConfigurationPropertySource source) {
         return source.getUnderlyingSource() instanceof PropertySource<?> named
-                && (named.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
-                        || named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
+                && named.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
     }
 
     private static Setting setting(List<ConfigurationProperty> elements, Environment environment) {

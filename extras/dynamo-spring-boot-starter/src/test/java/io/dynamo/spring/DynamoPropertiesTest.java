@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.dynamo.api.ConfigException;
+import io.dynamo.api.DynamoNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -40,9 +42,14 @@ class DynamoPropertiesTest {
     @Test
     void variables_withOrWithoutUnderscoresForHyphens_overrideTheFile() throws IOException {
         variables(Map.of(
-                "DYNAMO_ANTI_ENTROPY_INTERVAL", "5s",
-                "DYNAMO_WRITEID_RETENTION", "20s",
-                "DYNAMO_STORES_CARTS_FAN_OUT", "all"));
+                "DYNAMO_ANTI_ENTROPY_INTERVAL",
+                "5s",
+                "DYNAMO_WRITEID_RETENTION",
+                "20s",
+                "DYNAMO_STORES_USER__SESSIONS_N",
+                "2",
+                "DYNAMO_STORES_CARTS_FAN_OUT",
+                "all"));
         yaml("dynamo: {anti-entropy.interval: 1s, quorum.n: 5}");
 
         assertThat(settings())
@@ -50,13 +57,58 @@ class DynamoPropertiesTest {
                         entry("anti-entropy.interval", "5s"),
                         entry("write-id.retention", "20s"),
                         entry("stores.carts.fan-out", "all"),
+                        entry("stores.user-sessions.n", "2"),
                         entry("quorum.n", "5"));
     }
 
-    @Test
-    void variables_ofOtherPrograms_areIgnored_butTyposInASectionAreNot() {
+    @ParameterizedTest
+    @ValueSource(strings = {"DYNAMO", "DYNAMO_CLIENT", "DYNAMO_NODE_0", "DYNAMO_TRANSPORT_GRPC"})
+    void variables_thatKubernetesSetsForAService_areIgnored(String service) {
         variables(Map.of(
-                "DYNAMO_PORT", "tcp://10.0.0.1:7101", "DYNAMO_SERVICE_HOST", "10.0.0.1", "DYNAMO_CLIENT_SEED", "a:1"));
+                service + "_SERVICE_HOST", "10.0.0.1",
+                service + "_SERVICE_PORT", "7101",
+                service + "_SERVICE_PORT_GRPC", "7101",
+                service + "_PORT", "tcp://10.0.0.1:7101",
+                service + "_PORT_7101_TCP", "tcp://10.0.0.1:7101",
+                service + "_PORT_7101_TCP_ADDR", "10.0.0.1"));
+
+        assertThat(settings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DYNAMO_SEEDS", "DYNAMO_CLEINT_SEEDS", "DYNAMO_CLUSTER_SEED", "DYNAMO_PORT"})
+    void variable_ofNoSetting_isRefusedByItsName(String variable) {
+        variables(Map.of(variable, "a:1"));
+
+        assertThatThrownBy(() -> DynamoNode.open(new DynamoProperties(environment).config())
+                        .close())
+                .hasMessageContainingAll(variable, variable.contains("SEED") ? ".seeds" : "nearest known");
+    }
+
+    @Test
+    void systemProperty_ofNoSetting_isPassedOn_unlessItIsForTests() {
+        environment
+                .getPropertySources()
+                .addLast(new MapPropertySource(
+                        StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME,
+                        Map.of("dynamo.seeds", "a:1", "dynamo.seed", "7")));
+
+        assertThat(settings()).containsOnlyKeys("seeds");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "' '", "[]", "${DYNAMO_SEEDS:}"})
+    void clientSeeds_thatAreEmpty_giveANode(String empty) throws IOException {
+        yaml("dynamo.client.timeout: 1s\ndynamo.client.seeds: " + empty);
+
+        assertThat(new DynamoProperties(environment).isClient()).isFalse();
+        assertThat(settings()).isEmpty();
+    }
+
+    @Test
+    void clientSeeds_thatAreEmpty_overrideTheFile_andHideNoTypo() throws IOException {
+        variables(Map.of("DYNAMO_CLIENT_SEEDS", "", "DYNAMO_CLIENT_SEED", "b:2"));
+        yaml("dynamo.client.seeds: ['a:1']");
 
         assertThat(settings()).containsOnlyKeys("client.seed");
     }
