@@ -12,8 +12,14 @@ import java.util.Optional;
  * @param membership the members as that node knows them, and the change that is in progress
  * @param nodes the reports of the members that have answered, sorted by id
  * @param shortfalls the partitions with fewer than N copies, sorted by N and then by the number of copies
+ * @param restoreLimits the largest key that a restore can write
  */
-public record ClusterStatus(String node, Membership membership, List<NodeStatus> nodes, List<Shortfall> shortfalls) {
+public record ClusterStatus(
+        String node,
+        Membership membership,
+        List<NodeStatus> nodes,
+        List<Shortfall> shortfalls,
+        RestoreLimits restoreLimits) {
 
     /** Copies the lists. */
     public ClusterStatus {

@@ -161,6 +161,14 @@ public sealed interface Option {
         return new After(key);
     }
 
+    /**
+     * Marks a put with a context as one sibling of a key from a backup. Merging replicas can take a key beyond
+     * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link RestoreLimits} apply instead.
+     */
+    static Option restored() {
+        return Flag.RESTORED;
+    }
+
     /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
     static Option trace() {
         return Flag.TRACE;
@@ -184,6 +192,8 @@ public sealed interface Option {
     enum Flag implements Option {
         /** Ask all N replicas at once. */
         ASK_ALL,
+        /** Apply the limits of a restore. */
+        RESTORED,
         /** Record a trace. */
         TRACE,
         /** Keep the value forever. */

@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
 
 /** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
 public final class Stores {
+    /** Opens a store as documents for a restore, beside whatever type the application opens it with. */
+    public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     // The low bits of a write id count, so that recent writes take different places in the tables of replicas.
     private static final long COUNTED_BITS = (1 << 14) - 1;
@@ -65,7 +68,7 @@ public final class Stores {
         Objects.requireNonNull(reconciler, "reconciler");
         StoreMode mode = reconciler == Reconciler.<V>lastWriteWins() ? StoreMode.LWW : StoreMode.SIBLINGS;
         boolean isRaw = codec == Codec.bytes() && (mode == StoreMode.LWW || reconciler == Reconciler.<V>siblings());
-        String handle = isRaw ? name + "/" + mode : name;
+        String handle = isRaw ? name + "/" + mode : codec == RESTORED_DOCUMENTS ? name + "/restore" : name;
         TypedStore<?> store = opened.get(handle);
         if (store == null || store.codec != codec || store.reconciler != reconciler) {
             // A client waits for a node here, so the map must not be locked.

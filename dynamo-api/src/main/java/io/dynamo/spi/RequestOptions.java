@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the id that the caller has given to a write
  * @param profile the name of a configured set of options
  * @param timeoutAtMost an upper limit for the timeout, however it was set
+ * @param restored whether the limits of a restore apply
  * @param trace whether to record the steps
  */
 public record RequestOptions(
@@ -41,6 +42,7 @@ public record RequestOptions(
         @Nullable String profile,
         @Nullable Duration timeout,
         @Nullable Duration timeoutAtMost,
+        boolean restored,
         boolean trace) {
 
     /** The options of an operation without any. */
@@ -59,7 +61,7 @@ public record RequestOptions(
         /** Replaces the values of many keys. */
         PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
         /** Writes with a context. */
-        PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires"),
+        PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires restored"),
         /** Deletes with a context. */
         DELETE("delete", "w pw durable writeId retryOf trace"),
         /** Reads a context, and writes with it. */
@@ -148,6 +150,7 @@ public record RequestOptions(
                 given.get("profile") instanceof Option.Profile profile ? profile.name() : null,
                 given.get("timeout") instanceof Option.Timeout timeout ? timeout.limit() : null,
                 given.get("timeoutAtMost") instanceof Option.Timeout atMost ? atMost.limit() : null,
+                given.containsKey("restored"),
                 given.containsKey("trace"));
     }
 
@@ -172,6 +175,7 @@ public record RequestOptions(
         } else if (option instanceof Option.Flag flag) {
             return switch (flag) {
                 case ASK_ALL -> "askAll";
+                case RESTORED -> "restored";
                 case TRACE -> "trace";
                 case NEVER_EXPIRES -> "neverExpires";
             };

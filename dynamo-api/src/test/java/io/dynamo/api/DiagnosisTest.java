@@ -47,7 +47,7 @@ class DiagnosisTest {
                 List.of(new StoreQuorum("", 1, 1, 1)),
                 List.of("b"),
                 List.of());
-        return new ClusterStatus("a", membership, List.of(nodes), List.of());
+        return new ClusterStatus("a", membership, List.of(nodes), List.of(), new RestoreLimits(1, 1, 1, 1));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.dynamo.client;
 
 import com.google.protobuf.MessageLite;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.GetRequest;
@@ -11,6 +12,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
@@ -51,6 +53,17 @@ final class Calls {
         CallStream.Pending call = new CallStream.Pending(streamed, System.nanoTime() + timeoutNanos, listener);
         channels.loop().execute(() -> send(node, call));
         return () -> channels.onLoop(call::cancel);
+    }
+
+    /** Returns why a call has failed if its answer was too large, as a node or gRPC reports it; otherwise null. */
+    @Nullable
+    LimitExceededException tooLarge(String operation, Status status) {
+        String text = String.valueOf(status.getDescription());
+        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                        && (text.endsWith("client.max-response") || text.contains("maximum size " + replyBytesMax))
+                ? new LimitExceededException(operation + ": " + text + "; raise the setting client.max-response = "
+                        + replyBytesMax + " bytes")
+                : null;
     }
 
     private static Call.@Nullable Builder streamed(MessageLite request) {

@@ -178,6 +178,7 @@ final class FailoverCall<Q, A> {
 
     private void failed(Try attempt, Throwable thrown) {
         Failure failure = ErrorMapper.failureOf(thrown);
+        RuntimeException tooLarge = calls.tooLarge(operation.name(), Status.fromThrowable(thrown));
         boolean hasEnded;
         synchronized (this) {
             if (!open.remove(attempt)) {
@@ -191,6 +192,9 @@ final class FailoverCall<Q, A> {
             // What a node has said stands, even if the next one is dead.
             if (failure != null) {
                 lastFailure = ErrorMapper.exception(failure, thrown, operation.id());
+            } else if (tooLarge != null) {
+                lastFailure = tooLarge;
+                isRefused = true;
             }
             hasEnded = open.isEmpty() && (isRefused || next == nodes.size() || leftNanos() <= 0);
         }

@@ -178,6 +178,7 @@ final class ReplicaCodec {
                 .setKey(wrap(put.key()))
                 .setSeen(wrap(write.seen()))
                 .setBlind(write.blind())
+                .setRestored(write.restored())
                 .setSeenTimestamp(write.seenTimestamp())
                 .setIdMillis(write.id().epochMillis())
                 .setIdRandom(write.id().random())
@@ -200,7 +201,8 @@ final class ReplicaCodec {
                 in.getSeenTimestamp(),
                 in.getTombstone() ? null : in.getValue().toByteArray(),
                 new Expiry(in.getExpiresAfterMillis(), in.getExpiresAtMillis()),
-                in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY);
+                in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY,
+                in.getRestored());
         return new CoordinatePutRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),

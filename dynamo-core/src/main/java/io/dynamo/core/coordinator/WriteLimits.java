@@ -29,6 +29,13 @@ final class WriteLimits {
         VersionSet stored = replica.peek(key);
         int before = stored.versions().size();
         int after = store.lastWriteOnly() ? 1 : stored.unseenBy(command.seen()) + 1;
+        byte[] value = command.value();
+        long bytes = value == null ? 0 : value.length;
+        if (command.restored() && after > 1) {
+            long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());
+            store.restoreLimits().checkSiblings(after, kept + bytes);
+            return;
+        }
         if (after > store.siblingsMax() && after > before) {
             throw new LimitExceededException(
                     "put " + key + " would leave " + after + " siblings; limits.siblings-max is " + store.siblingsMax()
@@ -37,8 +44,6 @@ final class WriteLimits {
         if (after > store.siblingsWarn() && before <= store.siblingsWarn()) {
             LOG.warn("{} now has {} siblings; writers should put with the context of a read", key, after);
         }
-        byte[] value = command.value();
-        long bytes = value == null ? 0 : value.length;
         long current = stored.encodedBytes();
         long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
         if (after > 1 && after >= before && grown > current && grown > store.recordBytesMax()) {

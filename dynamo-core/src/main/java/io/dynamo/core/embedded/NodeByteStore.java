@@ -140,7 +140,8 @@ final class NodeByteStore implements ByteStore {
                 seen == null ? 0 : seen.highestTimestamp(),
                 write.value(),
                 Objects.requireNonNullElse(write.expiry(), expiry),
-                write.attempt());
+                write.attempt(),
+                options.restored());
         node.stores().use(store, expected);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
         return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {

@@ -49,8 +49,6 @@ final class NodeOpener {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeOpener.class);
     private static final String IN_PROCESS = "in-process";
-    /** Room in a frame for the key and the context of a record, and for messages that list many small records. */
-    private static final int FRAME_BYTES_EXTRA = 512 << 10;
 
     /** Several lanes for each processor, so that a busy one delays only a few keys. */
     private static final int LANES_PER_CORE = 8;
@@ -132,7 +130,7 @@ final class NodeOpener {
             problems.add("transport." + read.transport().name() + ".host = " + own.host()
                     + "; allowed with cluster.seeds on other machines: an address at which they reach this node");
         }
-        if (transport != null && recordBytesMax + FRAME_BYTES_EXTRA > transport.maxFrameBytes()) {
+        if (transport != null && recordBytesMax + NodeCore.FRAME_BYTES_EXTRA > transport.maxFrameBytes()) {
             problems.add(SettingsReader.shown(config, "limits.record") + "; allowed: 512KiB less than a frame, which"
                     + " holds " + transport.maxFrameBytes() + " bytes with " + chosenBy
                     + (read.transport().name().equals("grpc") ? "; see transport.grpc.queue-bytes" : ""));

@@ -59,7 +59,8 @@ final class StatusCollector {
 
     private ClusterStatus status(List<NodeStatus> nodes) {
         Membership membership = members.get();
-        return new ClusterStatus(core.id(), membership, nodes, shortfalls(nodes, membership.quorums()));
+        return new ClusterStatus(
+                core.id(), membership, nodes, shortfalls(nodes, membership.quorums()), core.restoreLimits());
     }
 
     private List<Shortfall> shortfalls(List<NodeStatus> nodes, List<StoreQuorum> quorums) {

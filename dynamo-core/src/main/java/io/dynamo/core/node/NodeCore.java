@@ -7,6 +7,7 @@ import io.dynamo.api.Health;
 import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -73,7 +74,11 @@ public final class NodeCore {
     public static final String REPLACE_DIRECTORY =
             "move the data directory away and start the node on an empty one, which it fills from the other owners";
 
+    /** Room in a frame for the key and the context of a record, and for messages that list many small records. */
+    public static final int FRAME_BYTES_EXTRA = 512 << 10;
+
     private final NodeServices services;
+    private final RestoreLimits restoreLimits;
     private final OperationLimit limit;
     private final FrameReceiver receiver;
     private final NodeLanes lanes;
@@ -118,8 +123,19 @@ public final class NodeCore {
         this.limit = new OperationLimit(settings().limits().inFlightMax(), "limits.in-flight", stats::shed);
         ClusterState state = StoredClusterState.read(services.meta(), settings());
         Links links = new Links(transport, settings(), state);
+        NodeSettings.Limits limits = settings().limits();
+        long totalBytes = Math.min(
+                (long) RestoreLimits.FACTOR * limits.recordBytesMax(), transport.maxFrameBytes() - FRAME_BYTES_EXTRA);
+        this.restoreLimits = new RestoreLimits(
+                limits.keyBytesMax(), limits.valueBytesMax(), RestoreLimits.FACTOR * limits.siblingsMax(), (int)
+                        totalBytes);
         this.lanes = new NodeLanes(
-                services, host, links, limit, actor -> membership().memberOf(Incarnation.tagOf(actor)));
+                services,
+                host,
+                links,
+                limit,
+                restoreLimits,
+                actor -> membership().memberOf(Incarnation.tagOf(actor)));
         this.membership = new Membership(services, links, lanes, state);
         this.filter = new RequestFilter(services, membership);
         this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
@@ -168,6 +184,10 @@ public final class NodeCore {
         limit.stack().check();
         NodeLane lane = lanes.of(partition);
         lane.lane().execute(() -> lane.antiEntropy().compareNow(partition, result));
+    }
+
+    public RestoreLimits restoreLimits() {
+        return restoreLimits;
     }
 
     /** Starts no regular comparison of a partition for the given time. */

@@ -3,6 +3,7 @@ package io.dynamo.core.node;
 import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.BackgroundWorkStatus.Kind;
 import io.dynamo.api.BackgroundWorkStatus.Work;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;
@@ -93,13 +94,18 @@ final class NodeLanes implements Lanes {
 
     /** Creates the lanes. {@code members} returns the node to which an actor belongs. */
     NodeLanes(
-            NodeServices node, NodeCore.Host host, Links links, OperationLimit limit, Function<Actor, String> members) {
+            NodeServices node,
+            NodeCore.Host host,
+            Links links,
+            OperationLimit limit,
+            RestoreLimits restoreLimits,
+            Function<Actor, String> members) {
         NodeRuntime runtime = node.runtime();
         NodeSettings.Limits limits = node.settings().limits();
         BackgroundMemory memory = new BackgroundMemory(limits.backgroundBytesMax());
         this.node = node;
         this.links = links;
-        this.policies = new StorePolicies(node.settings(), node.stores(), host.defaultDurability());
+        this.policies = new StorePolicies(node.settings(), node.stores(), host.defaultDurability(), restoreLimits);
         this.pace = new PutPace(node.engine(), policies.tombstoneLifetime(), runtime.nanoTime());
         this.hints = new HintQuota(limits.hints().bytesMax());
         this.throttle = new BackgroundThrottle(

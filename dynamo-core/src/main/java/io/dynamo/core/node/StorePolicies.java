@@ -1,5 +1,6 @@
 package io.dynamo.core.node;
 
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
@@ -19,11 +20,17 @@ final class StorePolicies {
     private final NodeSettings settings;
     private final Durability defaultDurability;
     private final StoreDefinitions definitions;
+    private final RestoreLimits restoreLimits;
 
-    StorePolicies(NodeSettings settings, StoreDefinitions definitions, Durability defaultDurability) {
+    StorePolicies(
+            NodeSettings settings,
+            StoreDefinitions definitions,
+            Durability defaultDurability,
+            RestoreLimits restoreLimits) {
         this.settings = settings;
         this.defaultDurability = defaultDurability;
         this.definitions = definitions;
+        this.restoreLimits = restoreLimits;
     }
 
     /**
@@ -69,6 +76,7 @@ final class StorePolicies {
                 store.blindPut(),
                 limits.siblingsMax(),
                 limits.siblingsWarn(),
-                limits.recordBytesMax());
+                limits.recordBytesMax(),
+                restoreLimits);
     }
 }

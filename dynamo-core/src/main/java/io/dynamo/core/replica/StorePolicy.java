@@ -1,5 +1,7 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.api.RestoreLimits;
+
 /**
  * Defines how requests of one store are coordinated.
  *
@@ -9,6 +11,7 @@ package io.dynamo.core.replica;
  * @param siblingsMax the maximum number of siblings after a write
  * @param siblingsWarn the number of siblings from which a warning is logged
  * @param recordBytesMax the maximum size of a record
+ * @param restoreLimits the limits that apply to a restore instead
  */
 public record StorePolicy(
         String name,
@@ -17,7 +20,8 @@ public record StorePolicy(
         boolean blindPut,
         int siblingsMax,
         int siblingsWarn,
-        int recordBytesMax) {
+        int recordBytesMax,
+        RestoreLimits restoreLimits) {
 
     /** Returns whether only the version with the highest timestamp is kept, as in mode {@code lww}. */
     public boolean lastWriteOnly() {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param seenTimestamp the highest timestamp that the writer has seen
  * @param value the new value; null to delete the key
  * @param attempt whether an earlier attempt may have been applied, and where
+ * @param restored whether the limits of a restore apply
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -25,8 +26,21 @@ public record WriteCommand(
         long seenTimestamp,
         byte @Nullable [] value,
         Expiry expiry,
-        Attempt attempt) {
+        Attempt attempt,
+        boolean restored) {
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+    /** Describes an ordinary write. */
+    public WriteCommand(
+            WriteId id,
+            CausalContext seen,
+            boolean blind,
+            long seenTimestamp,
+            byte @Nullable [] value,
+            Expiry expiry,
+            Attempt attempt) {
+        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false);
+    }
 
     public NodeEvent.Operation operation() {
         return value == null ? NodeEvent.Operation.DELETE : NodeEvent.Operation.PUT;
@@ -38,7 +52,7 @@ public record WriteCommand(
 
     /** Returns the same write as another attempt. */
     public WriteCommand as(Attempt other) {
-        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other);
+        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored);
     }
 
     /**

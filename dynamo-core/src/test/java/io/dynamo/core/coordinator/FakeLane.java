@@ -1,6 +1,7 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;
@@ -31,8 +32,15 @@ import java.util.function.Supplier;
 /** One lane of a node: its data and its coordinator. The test plays the other nodes. */
 final class FakeLane {
 
-    static final StorePolicy STORE =
-            new StorePolicy("s", new RecordPolicy(Durability.BUFFERED, false), false, true, 100, 25, 1 << 20);
+    static final StorePolicy STORE = new StorePolicy(
+            "s",
+            new RecordPolicy(Durability.BUFFERED, false),
+            false,
+            true,
+            100,
+            25,
+            1 << 20,
+            new RestoreLimits(1, 1, 1, 1));
 
     private static final DynamoConfig CONFIG = DynamoConfig.empty()
             .with("write-id.retention", "60s")

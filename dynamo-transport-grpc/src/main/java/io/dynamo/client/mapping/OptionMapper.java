@@ -40,7 +40,8 @@ public final class OptionMapper {
     }
 
     public static WriteOptions write(RequestOptions options, @Nullable Expiry expiry) {
-        WriteOptions.Builder write = WriteOptions.newBuilder().setTrace(options.trace());
+        WriteOptions.Builder write =
+                WriteOptions.newBuilder().setTrace(options.trace()).setRestored(options.restored());
         ifSet(options.w(), write::setW);
         ifSet(options.pw(), write::setPw);
         ifSet(options.durable(), write::setDurable);
@@ -94,6 +95,9 @@ public final class OptionMapper {
         }
         if (write.hasDurable()) {
             options.add(Option.durable(write.getDurable()));
+        }
+        if (write.getRestored()) {
+            options.add(Option.restored());
         }
         if (write.hasExpiresAfterMillis()) {
             long most = Long.MAX_VALUE / 1_000_000;

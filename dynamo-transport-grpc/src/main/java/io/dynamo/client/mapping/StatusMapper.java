@@ -7,6 +7,7 @@ import io.dynamo.api.NodeStatus;
 import io.dynamo.api.NodeStatus.Hints;
 import io.dynamo.api.NodeStatus.Requests;
 import io.dynamo.api.NodeStatus.Usage;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.StoreView;
 import io.dynamo.client.proto.NodeReport;
 import io.dynamo.client.proto.StatusResponse;
@@ -26,6 +27,12 @@ public final class StatusMapper {
         StatusResponse.Builder out = StatusResponse.newBuilder()
                 .setNode(status.node())
                 .setMembership(MembershipMapper.message(status.membership(), ring));
+        RestoreLimits limits = status.restoreLimits();
+        out.getRestoreLimitsBuilder()
+                .setKeyBytes(limits.keyBytes())
+                .setValueBytes(limits.valueBytes())
+                .setSiblings(limits.siblings())
+                .setTotalBytes(limits.totalBytes());
         status.nodes().forEach(node -> out.addNodes(encode(node)));
         for (Shortfall shortfall : status.shortfalls()) {
             out.addShortfallsBuilder()
@@ -37,13 +44,16 @@ public final class StatusMapper {
     }
 
     public static ClusterStatus status(StatusResponse in) {
+        var limits = in.getRestoreLimits();
         return new ClusterStatus(
                 in.getNode(),
                 MembershipMapper.membership(in.getMembership()),
                 in.getNodesList().stream().map(StatusMapper::decode).toList(),
                 in.getShortfallsList().stream()
                         .map(one -> new Shortfall(one.getN(), one.getCopies(), one.getPartitionsList()))
-                        .toList());
+                        .toList(),
+                new RestoreLimits(
+                        limits.getKeyBytes(), limits.getValueBytes(), limits.getSiblings(), limits.getTotalBytes()));
     }
 
     public static StoreSettings message(StoreView store) {

@@ -270,8 +270,12 @@ public final class Backup {
         }
 
         private UnavailableException failed(String why, @Nullable DynamoException cause) {
+            boolean areAllUp = cause != null && pace.areAllUp();
             return new UnavailableException(
-                    "the backup has failed: " + why + ". Start the members that are down"
+                    "the backup has failed: " + why
+                            + (areAllUp
+                                    ? ". All members answer now: see their logs"
+                                    : ". Start the members that are down")
                             + (mayDegrade ? "" : ", or ask for a degraded backup, which may lack recent writes"),
                     Outcome.NOT_APPLIED,
                     null,

@@ -6,6 +6,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -34,6 +35,8 @@ import tools.jackson.databind.JsonNode;
 /** Reads what {@link BackupWriter} writes, gzipped or not. The file is known to be whole only after its last key. */
 final class BackupReader implements Closeable {
     private static final int GZIP_FIRST_BYTE = 0x1f;
+    // A line is in memory several times while it is parsed.
+    private static final long LINE_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 10, 1 << 30);
 
     /** The stores that the lines read so far name. One that only a hand-made line names is {@code UNDECIDED}. */
     final Map<String, StoreMode> stores = new TreeMap<>();
@@ -44,6 +47,7 @@ final class BackupReader implements Closeable {
     private final MessageDigest digest = BackupWriter.sha256();
     private @Nullable BufferedReader lines;
     private long lineNumber;
+    private long lineBytes;
     private boolean hasEnded;
     private Optional<Instant> completeBefore = Optional.empty();
 
@@ -84,14 +88,31 @@ final class BackupReader implements Closeable {
 
     private @Nullable String readLine() throws IOException {
         lineNumber++;
+        lineBytes = 0;
         if (lines == null) {
             bytes.mark(1);
             boolean isGzip = bytes.read() == GZIP_FIRST_BYTE;
             bytes.reset();
             InputStream plain = isGzip ? new GZIPInputStream(bytes, BackupWriter.BUFFER_BYTES) : bytes;
-            lines = new BufferedReader(new InputStreamReader(plain, StandardCharsets.UTF_8.newDecoder()));
+            lines = new BufferedReader(new InputStreamReader(bounded(plain), StandardCharsets.UTF_8.newDecoder()));
         }
         return lines.readLine();
+    }
+
+    /** Counts the bytes that are read for one line, give or take a buffer. */
+    private InputStream bounded(InputStream plain) {
+        return new FilterInputStream(plain) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                int count = in.read(buffer, offset, length);
+                lineBytes += count;
+                require(
+                        lineBytes <= LINE_BYTES_MAX,
+                        "the line is longer than " + LINE_BYTES_MAX
+                                + " bytes; allowed: a tenth of the heap (java -Xmx), at most 1GiB");
+                return count;
+            }
+        };
     }
 
     private @Nullable SavedKey parse(String text) {

@@ -12,6 +12,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,7 +22,13 @@ import tools.jackson.databind.node.ObjectNode;
 final class BackupWriter {
     static final String FORMAT = "dynamo-backup";
     static final int VERSION = 1;
-    static final JsonMapper JSON = JsonMapper.shared();
+    // The reader bounds the length of a line. The tokens suffice for the most siblings that any settings allow.
+    static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxTokenCount(1_000_000)
+                    .build())
+            .build());
     static final int BUFFER_BYTES = 64 << 10;
 
     private final MessageDigest digest = sha256();

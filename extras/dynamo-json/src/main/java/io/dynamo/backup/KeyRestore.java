@@ -3,15 +3,22 @@ package io.dynamo.backup;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.ReadResult;
+import io.dynamo.api.RestoreLimits;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -19,28 +26,73 @@ import org.jspecify.annotations.Nullable;
 /** Reads one key and, if need be, writes it. After a failure, the next attempt goes on where it was. Thread: one at a time. */
 final class KeyRestore {
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+    private static final int OVERHEAD_BYTES = 1024;
 
     final SavedKey wanted;
-    private final AsyncStore<byte[]> store;
+    private final Target target;
     private final boolean mayOverwrite;
     private final boolean isDryRun;
     private final Deque<SavedKey.Value> unwritten = new ArrayDeque<>();
     private @Nullable Context seen;
     private @Nullable WriteId unknown;
     private Effect effect = Effect.EQUAL;
+    private @Nullable DocumentRestore change;
+    private boolean isWritten;
+    private long foundBytes;
+
+    /**
+     * The store that a key goes into.
+     *
+     * @param store null in a dry run if the cluster lacks it, since opening would define it
+     * @param documents the same store; null also if it does not merge siblings
+     */
+    record Target(
+            @Nullable AsyncStore<byte[]> store, @Nullable AsyncStore<Document> documents, RestoreLimits limits) {}
 
     /** Without values, the key is deleted. */
-    KeyRestore(AsyncStore<byte[]> store, SavedKey wanted, boolean mayOverwrite, boolean isDryRun) {
-        this.store = store;
+    KeyRestore(Target target, SavedKey wanted, boolean mayOverwrite, boolean isDryRun) {
+        this.target = target;
         this.wanted = wanted;
         this.mayOverwrite = mayOverwrite;
         this.isDryRun = isDryRun;
     }
 
+    /** Restores the key. An attempt after a successful one reads it again, to see whether the write has held. */
     CompletableFuture<Effect> attempt() {
-        CompletionStage<?> done =
-                seen != null ? write(seen) : store.get(wanted.key()).thenCompose(this::decide);
-        return done.thenApply(ignored -> effect).toCompletableFuture();
+        return DONE.thenCompose(start -> next()).thenApply(ignored -> effect).toCompletableFuture();
+    }
+
+    private CompletionStage<Void> next() {
+        if (target.store == null) {
+            return decide(List.of(), Context.none());
+        }
+        if (isWritten) {
+            return store().get(wanted.key()).thenAccept(read -> verify(SavedKey.values(read)));
+        }
+        return seen != null
+                ? write(seen)
+                : store().get(wanted.key()).thenCompose(read -> decide(SavedKey.values(read), read.context()));
+    }
+
+    private AsyncStore<byte[]> store() {
+        return Objects.requireNonNull(target.store);
+    }
+
+    /** Notes a successful attempt, and returns whether it has replaced a value, which another attempt has to verify. */
+    boolean succeeded() {
+        boolean isFirst = !isWritten;
+        isWritten = true;
+        return isFirst && !isDryRun && (effect == Effect.REPLACED || effect == Effect.DELETED);
+    }
+
+    /** Returns about how much memory this object holds. */
+    long bytes() {
+        return OVERHEAD_BYTES + SavedKey.bytes(wanted.values()) + foundBytes;
+    }
+
+    /** Returns whether a failure concerns this key alone, and would recur. */
+    static boolean isRefusal(@Nullable Throwable failure) {
+        return failure instanceof LimitExceededException || failure instanceof IllegalArgumentException;
     }
 
     /** Notes a failed attempt, so that a write that may have been applied does not become its own sibling. */
@@ -50,21 +102,59 @@ final class KeyRestore {
         }
     }
 
-    private CompletionStage<Void> decide(ReadResult<byte[]> read) {
-        List<SavedKey.Value> found = SavedKey.values(read);
+    private CompletionStage<Void> decide(List<SavedKey.Value> found, Context context) {
         // A key with only some of its siblings is what an interrupted restore leaves.
         boolean isPart = wanted.values().containsAll(found);
         if (isPart && found.size() == wanted.values().size()) {
             return DONE;
         }
+        Document saved = isPart || target.documents == null
+                ? null
+                : DocumentRestore.merge(wanted.values()).orElse(null);
+        Document current = saved == null ? null : DocumentRestore.merge(found).orElse(null);
+        // A few bytes of any kind may decode as a document without paths.
+        if (saved != null
+                && current != null
+                && !(saved.children("").isEmpty() && current.children("").isEmpty())) {
+            change = new DocumentRestore();
+            foundBytes = SavedKey.bytes(found);
+            if (!change.change(current, saved).hasPendingChanges()
+                    && SavedKey.expiry(found).equals(SavedKey.expiry(wanted.values()))) {
+                return DONE;
+            }
+        }
         if (!isPart && !mayOverwrite) {
             effect = Effect.KEPT;
             return DONE;
         }
+        wanted.check(target.limits);
         effect = found.isEmpty() ? Effect.CREATED : wanted.values().isEmpty() ? Effect.DELETED : Effect.REPLACED;
-        seen = read.context();
+        seen = context;
         unwritten.addAll(wanted.values());
-        return isDryRun ? DONE : write(read.context());
+        return isDryRun ? DONE : write(context);
+    }
+
+    private void verify(List<SavedKey.Value> found) {
+        boolean holds = change == null
+                ? Set.copyOf(found).equals(Set.copyOf(wanted.at(Instant.now()).values()))
+                : DocumentRestore.merge(found).filter(change::holdsIn).isPresent();
+        effect = holds ? effect : Effect.UNSURE;
+    }
+
+    /** Writes the saved bytes instead if the changed document is too large, or the key has ceased to be a document. */
+    private CompletionStage<Void> update(DocumentRestore restore, Context context, Option... options) {
+        Document saved = DocumentRestore.merge(wanted.values()).orElseThrow();
+        return Objects.requireNonNull(target.documents)
+                .update(wanted.key(), old -> Optional.of(restore.change(old.orElse(Document.EMPTY), saved)), options)
+                .thenCompose(updated -> DONE)
+                .exceptionallyCompose(failure -> {
+                    if (!isRefusal(failure.getCause()) && !(failure.getCause() instanceof ValueException)) {
+                        return CompletableFuture.failedStage(failure);
+                    }
+                    change = null;
+                    unknown = null;
+                    return write(context);
+                });
     }
 
     /** Writes each value with the same context, so that they replace what was read, but not each other. */
@@ -74,12 +164,16 @@ final class KeyRestore {
             options.add(Option.retryOf(unknown));
         }
         if (wanted.values().isEmpty()) {
-            return store.delete(wanted.key(), context, options.toArray(Option[]::new))
+            return store().delete(wanted.key(), context, options.toArray(Option[]::new))
                     .thenCompose(deleted -> DONE);
         }
+        if (change != null) {
+            options.add(SavedKey.expiry(wanted.values()));
+            return update(change, context, options.toArray(Option[]::new));
+        }
         SavedKey.Value value = unwritten.element();
-        options.add(value.expires() == null ? Option.neverExpires() : Option.expiresAt(value.expires()));
-        return store.put(wanted.key(), value.bytes().array(), context, options.toArray(Option[]::new))
+        options.addAll(List.of(SavedKey.expiry(List.of(value)), Option.restored()));
+        return store().put(wanted.key(), value.bytes().array(), context, options.toArray(Option[]::new))
                 .thenCompose(written -> {
                     unknown = null;
                     unwritten.remove();

@@ -59,6 +59,14 @@ final class Pace {
         }
     }
 
+    boolean areAllUp() {
+        try {
+            return status().silent().isEmpty();
+        } catch (DynamoException e) {
+            return false;
+        }
+    }
+
     /** Returns whether others have sent requests when this job last listened. */
     boolean isShared() {
         return isShared;
@@ -109,7 +117,7 @@ final class Pace {
         return true;
     }
 
-    private void sleep(long nanos) throws InterruptedIOException {
+    void sleep(long nanos) throws InterruptedIOException {
         LockSupport.parkNanos(nanos);
         stopIfInterrupted();
         wokeNanos = System.nanoTime();

@@ -1,14 +1,18 @@
 package io.dynamo.backup;
 
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.document.Document;
+import io.dynamo.internal.Stores;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -19,11 +23,13 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The whole file is checked before the first write. Keys that are as in the file are skipped, so an interrupted
- * restore is simply run again. A write that runs beside the restore survives as a sibling, or wins if it is the last.
+ * restore is simply run again. A record is restored as a change, so concurrent updates count on top of it. A key
+ * that cannot be restored does not stop the others: <b>look at {@link Summary#problems()}</b>.
  * <b>Keys that were deleted since the backup come back.</b> Memory does not grow with the data.
  *
  * <p>Thread: one at a time. Restoring blocks; an interrupt ends it with {@link InterruptedIOException}.
@@ -56,11 +63,17 @@ public final class Restore {
     private static final int BATCH_KEYS = 128;
     private static final int BATCH_KEYS_SHARED = 2;
     private static final int BATCH_BYTES = 2 << 20;
+    private static final int UNVERIFIED_BYTES = 4 << 20;
+    private static final Duration VERIFY_AFTER = Duration.ofMillis(200);
+    private static final int PROBLEMS_MAX = 1_000;
+    private static final String WRITTEN_AGAIN =
+            "it was written again meanwhile; check it, or stop its writers and restore it again";
 
     private final Path file;
     private @Nullable String store;
     private @Nullable String key;
     private @Nullable String newName;
+    private boolean isAllStores;
     private boolean mayOverwrite;
     private boolean isExact;
     private boolean isDryRun;
@@ -68,6 +81,7 @@ public final class Restore {
     private boolean isFullSpeed;
     private Duration patience = Duration.ofSeconds(30);
     private Consumer<Progress> listener = progress -> {};
+    private Consumer<String> problemListener = problem -> {};
     int hashesMax = 1 << 21;
 
     /** What a restore does to a key. */
@@ -83,7 +97,11 @@ public final class Restore {
         /** The key has another value, and keeps it. */
         KEPT,
         /** The values in the file have expired, and are not written. */
-        EXPIRED
+        EXPIRED,
+        /** The key exceeds a limit of the cluster or the client, and is not written. */
+        REFUSED,
+        /** The key was replaced or deleted, but a write at about the same time may have brought the old value back. */
+        UNSURE
     }
 
     /**
@@ -91,8 +109,9 @@ public final class Restore {
      *
      * @param keys the number of keys for each effect that occurred
      * @param completeBefore that of {@link Backup.Summary}
+     * @param problems a line for each of the first 1,000 keys that are refused or unsure; empty if all went well
      */
-    public record Summary(Map<Effect, Long> keys, Optional<Instant> completeBefore) {}
+    public record Summary(Map<Effect, Long> keys, Optional<Instant> completeBefore, List<String> problems) {}
 
     private Restore(Path file) {
         this.file = file;
@@ -109,6 +128,12 @@ public final class Restore {
         return this;
     }
 
+    /** Confirms that every store of the file is to be {@linkplain #overwrite() overwritten}, also one of sessions. */
+    public Restore allStores() {
+        isAllStores = true;
+        return this;
+    }
+
     /** Restores only one key of the {@linkplain #store store}. */
     public Restore key(String key) {
         this.key = Objects.requireNonNull(key, "key");
@@ -121,7 +146,7 @@ public final class Restore {
         return this;
     }
 
-    /** Also replaces the keys that have another value. */
+    /** Also replaces the keys that have another value. Needs {@link #store} or {@link #allStores}. */
     public Restore overwrite() {
         mayOverwrite = true;
         return this;
@@ -163,18 +188,28 @@ public final class Restore {
         return this;
     }
 
+    /** Reports each of the {@linkplain Summary#problems() problems}, however many there are, on the thread that restores. */
+    public Restore onProblem(Consumer<String> listener) {
+        problemListener = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
     /**
      * Runs the restore, through a node or a client. A store that the cluster lacks gets the mode that it had.
      *
      * @throws IOException if the file cannot be read, or is cut short or damaged; nothing was written
      * @throws IllegalArgumentException if the file lacks the store or key that was named, or would put siblings into an
-     *     {@code lww} store; nothing was written
-     * @throws UnavailableException if a key cannot be restored; names it and the cause. Others may have been written
+     *     {@code lww} store, or if neither file nor cluster has the mode of a store; nothing was written
+     * @throws UnavailableException if the cluster cannot serve; names the key and the cause. Others may have been written
      */
     public Summary into(Dynamo dynamo) throws IOException {
         Objects.requireNonNull(dynamo, "dynamo");
         if (store == null && (key != null || newName != null)) {
             throw new IllegalArgumentException("a key or a new name needs the name of one store");
+        }
+        if (isAllStores ? store != null : mayOverwrite && store == null) {
+            throw new IllegalArgumentException("name either one store (--store) or all (--all-stores): overwriting all"
+                    + " stores also undoes logouts and changes of passwords");
         }
         if (isExact && key != null) {
             throw new IllegalArgumentException("an exact restore is for whole stores; overwrite one key instead");
@@ -192,12 +227,18 @@ public final class Restore {
         // By the name in the file. A dry run opens no store that the cluster lacks, since that would define it.
         private final Map<String, Store<byte[]>> targets = new TreeMap<>();
         private final Map<String, KeyRestore> batch = new LinkedHashMap<>();
+        private final Map<String, AsyncStore<Document>> documents = new TreeMap<>();
+        private final Map<String, KeyRestore> unverified = new LinkedHashMap<>();
+        private final List<String> problems = new ArrayList<>();
+        private final RestoreLimits limits;
+        private long unverifiedBytes;
         private long batchBytes;
         private long total;
 
         Run(Dynamo dynamo) {
             this.dynamo = dynamo;
             this.pace = new Pace(dynamo, patience, isFullSpeed);
+            this.limits = pace.status().restoreLimits();
         }
 
         Summary restore() throws IOException {
@@ -216,7 +257,8 @@ public final class Restore {
             for (long share = 0; share < shares; share++) {
                 deleteOthers(share, shares);
             }
-            return new Summary(Collections.unmodifiableMap(effects), completeBefore);
+            verify();
+            return new Summary(Collections.unmodifiableMap(effects), completeBefore, List.copyOf(problems));
         }
 
         /** Returns the next key that was asked for, without its expired values. */
@@ -257,6 +299,13 @@ public final class Restore {
             Map<String, StoreMode> defined = dynamo.admin().stores().stream()
                     .filter(view -> view.mode() != StoreMode.UNDECIDED)
                     .collect(Collectors.toMap(StoreView::name, StoreView::mode));
+            saved.forEach((name, mode) -> {
+                if (defined.getOrDefault(target(name), mode) == StoreMode.UNDECIDED) {
+                    throw new IllegalArgumentException("neither the file nor the cluster has the mode of store "
+                            + target(name) + "; begin the file with this line, where MODE is siblings or lww: "
+                            + "{\"format\":\"dynamo-backup\",\"version\":1,\"stores\":{\"" + name + "\":\"MODE\"}}");
+                }
+            });
             for (String name : withSiblings) {
                 if (defined.getOrDefault(target(name), saved.get(name)) == StoreMode.LWW) {
                     throw new IllegalArgumentException("store " + target(name) + " has the mode lww, and would lose"
@@ -266,6 +315,12 @@ public final class Restore {
             saved.forEach((name, mode) -> {
                 if (!isDryRun || defined.containsKey(target(name))) {
                     targets.put(name, SavedKey.open(dynamo, target(name), defined.getOrDefault(target(name), mode)));
+                    if (defined.getOrDefault(target(name), mode) == StoreMode.SIBLINGS) {
+                        documents.put(
+                                name,
+                                dynamo.store(target(name), Stores.RESTORED_DOCUMENTS, Document.RECONCILER)
+                                        .async());
+                    }
                 }
             });
         }
@@ -276,18 +331,53 @@ public final class Restore {
 
         private void add(SavedKey saved) throws IOException {
             Store<byte[]> target = targets.get(saved.store());
-            if (target == null) {
-                count(Effect.CREATED);
-                return;
-            }
             String name = target(saved.store()) + "/" + saved.key();
-            if (batch.containsKey(name)
-                    || batch.size() >= (pace.isShared() ? BATCH_KEYS_SHARED : BATCH_KEYS)
-                    || batchBytes >= BATCH_BYTES) {
+            if (batch.containsKey(name) || isBatchFull()) {
                 flush();
             }
-            batch.put(name, new KeyRestore(target.async(), saved, mayOverwrite, isDryRun));
-            saved.values().forEach(value -> batchBytes += value.bytes().capacity());
+            if (unverified.containsKey(name) || unverifiedBytes >= UNVERIFIED_BYTES) {
+                verify();
+            }
+            var into =
+                    new KeyRestore.Target(target == null ? null : target.async(), documents.get(saved.store()), limits);
+            batch.put(name, new KeyRestore(into, saved, mayOverwrite, isDryRun));
+            batchBytes += SavedKey.bytes(saved.values());
+        }
+
+        private boolean isBatchFull() {
+            return batch.size() >= (pace.isShared() ? BATCH_KEYS_SHARED : BATCH_KEYS) || batchBytes >= BATCH_BYTES;
+        }
+
+        /** Reads the replaced keys again, once the updates that had read their old values have had time to write. */
+        private void verify() throws IOException {
+            flush();
+            pace.sleep(unverified.isEmpty() ? 0 : VERIFY_AFTER.toNanos());
+            for (Map.Entry<String, KeyRestore> written : new LinkedHashMap<>(unverified).entrySet()) {
+                batch.put(written.getKey(), written.getValue());
+                if (isBatchFull()) {
+                    flush();
+                }
+            }
+            flush();
+            unverifiedBytes = 0;
+        }
+
+        private void finish(String name, Effect effect, @Nullable String problem) {
+            KeyRestore restore = Objects.requireNonNull(batch.remove(name));
+            unverified.remove(name);
+            if (problem != null) {
+                String line = effect.name().toLowerCase(Locale.ROOT) + " " + name + ": " + problem;
+                problemListener.accept(line);
+                if (problems.size() < PROBLEMS_MAX) {
+                    problems.add(line);
+                }
+            } else if (restore.succeeded()) {
+                unverified.put(name, restore);
+                unverifiedBytes += restore.bytes();
+                listener.accept(new Progress("restoring", done(), total));
+                return;
+            }
+            count(effect);
         }
 
         /** Runs the keys of the batch at the same time, and repeats those that fail. */
@@ -298,9 +388,17 @@ public final class Restore {
                 UnavailableException stopped = null;
                 for (Map.Entry<String, CompletableFuture<Effect>> attempt : attempts.entrySet()) {
                     try {
-                        count(attempt.getValue().join());
-                        batch.remove(attempt.getKey());
+                        Effect effect = attempt.getValue().join();
+                        finish(attempt.getKey(), effect, effect == Effect.UNSURE ? WRITTEN_AGAIN : null);
                     } catch (CompletionException e) {
+                        if (KeyRestore.isRefusal(e.getCause())) {
+                            finish(
+                                    attempt.getKey(),
+                                    Effect.REFUSED,
+                                    String.valueOf(
+                                            Objects.requireNonNull(e.getCause()).getMessage()));
+                            continue;
+                        }
                         stopped = stopped("at " + attempt.getKey(), Objects.requireNonNull(e.getCause()));
                         if (!(e.getCause() instanceof DynamoException failure && Pace.mayPass(failure))) {
                             throw stopped;
@@ -358,7 +456,7 @@ public final class Restore {
         }
 
         private long done() {
-            return effects.values().stream().mapToLong(Long::longValue).sum();
+            return effects.values().stream().mapToLong(Long::longValue).sum() + unverified.size();
         }
 
         private boolean await() throws InterruptedIOException {

@@ -2,12 +2,17 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.LimitExceededException;
+import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +35,32 @@ record SavedKey(String store, String key, List<Value> values) {
                 values.stream()
                         .filter(value -> value.expires == null || value.expires.isAfter(now))
                         .toList());
+    }
+
+    /** Throws what the cluster would throw at one of the writes, so that a key is restored whole or not at all. */
+    void check(RestoreLimits limits) {
+        checkSize("key", key.getBytes(StandardCharsets.UTF_8).length, limits.keyBytes());
+        values.forEach(value -> checkSize("value", value.bytes.capacity(), limits.valueBytes()));
+        limits.checkSiblings(values.size(), bytes(values));
+    }
+
+    private static void checkSize(String what, int bytes, int max) {
+        if (bytes > max) {
+            throw new LimitExceededException(
+                    "a " + what + " of " + bytes + " bytes; limits." + what + " is " + max + " bytes");
+        }
+    }
+
+    static long bytes(List<Value> values) {
+        return values.stream().mapToLong(value -> value.bytes.capacity()).sum();
+    }
+
+    /** Returns when the last of some values expires. */
+    static Option expiry(List<Value> values) {
+        Instant last = Collections.max(values.stream()
+                .map(value -> value.expires == null ? Instant.MAX : value.expires)
+                .toList());
+        return last.equals(Instant.MAX) ? Option.neverExpires() : Option.expiresAt(last);
     }
 
     static List<Value> values(ReadResult<byte[]> read) {

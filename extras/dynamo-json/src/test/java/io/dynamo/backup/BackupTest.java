@@ -76,7 +76,8 @@ class BackupTest {
             assertThat(saved.stores()).containsExactly("empty", "files", "likes", "lww-flags");
             assertThat(saved.completeBefore().orElseThrow()).isBetween(before, Instant.now());
             assertThat(restored)
-                    .isEqualTo(new Restore.Summary(Map.of(Restore.Effect.CREATED, 6L), saved.completeBefore()));
+                    .isEqualTo(
+                            new Restore.Summary(Map.of(Restore.Effect.CREATED, 6L), saved.completeBefore(), List.of()));
             for (String store : saved.stores()) {
                 assertThat(Contents.of(to.node("a"), store)).isEqualTo(Contents.of(from.node("a"), store));
             }

@@ -21,6 +21,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
@@ -127,7 +128,7 @@ class RestoreTest {
 
     @Test
     void dryRun_counts_andNeitherWritesNorDefinesAStore() throws IOException {
-        assertThat(Restore.from(file).exact().dryRun().into(node).keys())
+        assertThat(Restore.from(file).allStores().exact().dryRun().into(node).keys())
                 .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, DELETED, 1L, EQUAL, 1L));
         assertThat(Restore.from(file)
                         .store("carts")
@@ -201,6 +202,7 @@ class RestoreTest {
     @Test
     void handMadeLines_areImported_withoutExpiredValues() throws IOException {
         Files.writeString(file, """
+                {"format":"dynamo-backup","version":1,"stores":{"notes":"siblings"}}
                 {"store":"notes","key":"a","values":[{"text":"1"},{"text":"2","expires":"2001-01-01T00:00:00Z"}]}
 
                 {"store":"notes","key":"b","values":[{"base64":"Mg==","expires":"2001-01-01T00:00:00Z"}]}
@@ -208,7 +210,12 @@ class RestoreTest {
                 {"store":"notes","key":"c","values":[{"text":"last"}]}
                 """);
 
-        assertThat(Restore.from(file).handMade().overwrite().into(node).keys())
+        assertThat(Restore.from(file)
+                        .handMade()
+                        .store("notes")
+                        .overwrite()
+                        .into(node)
+                        .keys())
                 .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, EXPIRED, 1L));
         assertThat(Contents.of(node, "notes")).isEqualTo(Map.of("a", Set.of("1"), "c", Set.of("last")));
     }
@@ -249,14 +256,30 @@ class RestoreTest {
     }
 
     @Test
-    void valueThatTheClusterRefuses_stopsTheRestoreWithKeyAndCause() throws IOException {
-        carts.put("long", bytes("12"));
-        Backup.of(node).writeTo(file);
-
-        try (LocalCluster small = cluster(1, "limits.value", "1B")) {
-            assertThatThrownBy(() -> Restore.from(file).into(small.node("a")))
-                    .hasMessageContainingAll("carts/long", "limits.value");
+    void overwriting_needsAStoreOrAll() {
+        for (Restore restore :
+                List.of(Restore.from(file).overwrite(), Restore.from(file).exact())) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> restore.into(node))
+                    .withMessageContaining("--all-stores");
         }
+        assertNothingWasWritten();
+    }
+
+    @Test
+    void linesWithoutAHeader_defineNoStore_butFillOneThatExists() throws IOException {
+        Files.write(file, unzipped().lines().skip(1).toList());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Restore.from(file)
+                        .handMade()
+                        .store("lww-other")
+                        .as("new")
+                        .into(node))
+                .withMessageContaining("\"stores\":{\"lww-other\":");
+        assertNothingWasWritten();
+        Restore.from(file).handMade().into(node);
+        assertThat(Contents.of(node, "lww-other")).containsOnlyKeys("key");
     }
 
     private String unzipped() throws IOException {
@@ -303,7 +326,11 @@ class RestoreTest {
         List<SavedKey.Value> values = Stream.of("1", "2")
                 .map(value -> new SavedKey.Value(ByteBuffer.wrap(bytes(value)), null))
                 .toList();
-        KeyRestore key = new KeyRestore(store, new SavedKey("carts", "deleted", values), false, false);
+        KeyRestore key = new KeyRestore(
+                new KeyRestore.Target(store, null, new RestoreLimits(9, 9, 9, 9)),
+                new SavedKey("carts", "deleted", values),
+                false,
+                false);
 
         key.failed((DynamoException) catchThrowable(key.attempt()::join).getCause());
         key.attempt().join();

@@ -44,6 +44,12 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
         err.printf(Locale.ROOT, isTerminal ? "\r%-" + COLUMNS + "." + COLUMNS + "s" : "%s%n", text(progress));
     }
 
+    /** Prints a line that stays, in place of the bar. */
+    void println(String line) {
+        close();
+        err.println(line);
+    }
+
     static String text(Progress progress) {
         String text = String.format(Locale.ROOT, "%,d keys, %s", progress.done(), progress.doing());
         if (progress.total() == 0) {

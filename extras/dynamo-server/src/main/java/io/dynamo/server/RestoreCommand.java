@@ -23,7 +23,8 @@ import picocli.CommandLine.ParentCommand;
         name = "restore",
         description = {
             "Checks a backup, and writes its keys that have no value in the cluster.",
-            "Keys that were deleted since come back. If it is interrupted, run it again."
+            "Keys that were deleted since come back. If it is interrupted, run it again.",
+            "Lists the keys that it could not restore, and then exits with 1."
         },
         footer = {
             "%nExamples:",
@@ -43,6 +44,9 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(names = "--store", paramLabel = "STORE", description = "Restores only this store.")
     private @Nullable String store;
+
+    @Option(names = "--all-stores", description = "Lets --overwrite or --exact change every store of the file.")
+    private boolean isAllStores;
 
     @Option(names = "--key", paramLabel = "KEY", description = "Restores only this key of the store.")
     private @Nullable String key;
@@ -86,6 +90,7 @@ final class RestoreCommand implements Callable<Integer> {
         Optional.ofNullable(store).ifPresent(restore::store);
         Optional.ofNullable(key).ifPresent(restore::key);
         Optional.ofNullable(into).ifPresent(restore::as);
+        when(isAllStores, restore::allStores);
         when(mayOverwrite, restore::overwrite);
         when(isExact, restore::exact);
         when(isDryRun, restore::dryRun);
@@ -95,7 +100,7 @@ final class RestoreCommand implements Callable<Integer> {
         Restore.Summary done;
         try (DynamoClient client = dynamo.connect();
                 ProgressBar bar = new ProgressBar(err)) {
-            done = restore.onProgress(bar).into(client);
+            done = restore.onProgress(bar).onProblem(bar::println).into(client);
         }
         for (Restore.Effect effect : Restore.Effect.values()) {
             dynamo.out()
@@ -110,7 +115,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (done.keys().containsKey(Restore.Effect.KEPT)) {
             err.println("Kept keys have another value than in the file; --overwrite replaces it.");
         }
-        return ExitCode.OK;
+        return done.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private static void when(boolean isGiven, Runnable option) {

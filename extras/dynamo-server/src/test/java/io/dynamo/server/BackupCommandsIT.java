@@ -1,16 +1,24 @@
 package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.backup.Backup;
 import io.dynamo.backup.Progress;
+import io.dynamo.backup.Restore;
+import io.dynamo.client.DynamoClient;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +37,7 @@ class BackupCommandsIT {
             String restore = "restore " + Files.write(directory.resolve("backup"), bytes.toByteArray());
             List.of("put notes a 2", "delete notes b", "put notes c 1").forEach(cluster::run);
 
-            assertThat(cluster.run(restore + " --exact --dry-run").out())
+            assertThat(cluster.run(restore + " --all-stores --exact --dry-run").out())
                     .containsPattern("created +1\\s+replaced +1\\s+deleted +1");
             assertThat(cluster.run(restore).err()).contains("--overwrite replaces it");
             assertThat(cluster.run(restore + " --store notes --into old").out()).containsPattern("created +2");
@@ -43,6 +51,40 @@ class BackupCommandsIT {
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.err()).contains("the file is cut short");
             assertThat(cluster.run("restore missing.gz").err()).startsWith("missing.gz: no such regular file");
+        }
+    }
+
+    @Test
+    void largeKeys_areRestoredOrListed_andABackupNamesTheLimitOfItsClient(@TempDir Path directory) throws IOException {
+        String line = "{\"store\":\"notes\",\"key\":\"%s\",\"values\":[%s]}";
+        String siblings = IntStream.range(0, 6)
+                .mapToObj(i -> "{\"text\":\"" + Integer.toString(i).repeat(1_000_000) + "\"}")
+                .collect(Collectors.joining(","));
+        Path file = Files.write(
+                directory.resolve("lines"),
+                List.of(
+                        String.format(Locale.ROOT, line, "long", "{\"text\":\"" + "x".repeat(2 << 20) + "\"}"),
+                        String.format(Locale.ROOT, line, "merged", siblings)));
+        try (CommandLineCluster cluster =
+                CommandLineCluster.open(2, DynamoConfig.empty().with("request.timeout", "9s"))) {
+            cluster.run("put notes a 1");
+            for (String option : List.of(" --dry-run", "")) {
+                Run run = cluster.run("restore " + file + " --hand-made" + option);
+
+                assertThat(run.exitCode()).isEqualTo(1);
+                assertThat(run.out()).containsPattern("(?s)created +1.*refused +1");
+                assertThat(run.err()).contains("refused notes/long", "limits.value");
+            }
+
+            try (DynamoClient client = DynamoClient.connect(
+                    DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.max-response", "1MiB"))) {
+                assertThatThrownBy(
+                                () -> Backup.of(client).patience(Duration.ZERO).writeTo(new ByteArrayOutputStream()))
+                        .hasMessageContainingAll("notes", "client.max-response = 1048576")
+                        .hasMessageNotContaining("down");
+                assertThat(Restore.from(file).handMade().into(client).toString())
+                        .contains("refused notes/merged", "client.max-response");
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.dynamo.api.Health;
 import io.dynamo.api.NodeStatus;
 import io.dynamo.api.NodeStatus.Requests;
 import io.dynamo.api.NodeStatus.Usage;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.dashboard.model.Overview.Point;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,8 @@ class OverviewTest {
                 "a",
                 new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of()),
                 List.of(nodes),
-                List.of());
+                List.of(),
+                new RestoreLimits(1, 1, 1, 1));
     }
 
     @Test

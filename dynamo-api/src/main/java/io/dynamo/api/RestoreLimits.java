@@ -1,0 +1,29 @@
+package io.dynamo.api;
+
+/**
+ * The limits of a key that is written with {@link Option#restored()}.
+ *
+ * @param keyBytes {@code limits.key}
+ * @param valueBytes {@code limits.value}
+ * @param siblings {@link #FACTOR} times {@code limits.siblings-max}
+ * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.record}, but no more than the
+ *     nodes can send each other
+ */
+public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
+
+    /** How many coordinators may each have filled a key before their records were merged. */
+    public static final int FACTOR = 16;
+
+    /**
+     * Checks the number and the total size of a key's siblings.
+     *
+     * @throws LimitExceededException if one is too large
+     */
+    public void checkSiblings(int count, long bytes) {
+        if (count > siblings || bytes > totalBytes) {
+            throw new LimitExceededException(count + " siblings of " + bytes + " bytes in all; allowed in a restore: "
+                    + siblings + " of " + totalBytes + " bytes (" + FACTOR
+                    + " times limits.siblings-max and limits.record, within transport.grpc.queue-bytes)");
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.dynamo.backup;
+
+import static io.dynamo.backup.Contents.bytes;
+import static io.dynamo.backup.Contents.cluster;
+import static io.dynamo.backup.Contents.store;
+import static io.dynamo.backup.Restore.Effect.EQUAL;
+import static io.dynamo.backup.Restore.Effect.REPLACED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Overwrites keys that the application is using. */
+class RestoreBesideUpdatesTest {
+    record Todo(String title, @Sum long views, Set<String> tags, Map<String, String> notes) {}
+
+    private final LocalCluster cluster = cluster(1, "limits.value", "1KiB");
+    private final DynamoNode node = cluster.node("a");
+    private Path file;
+    private Restore restore;
+
+    @BeforeEach
+    void chooseFile(@TempDir Path directory) {
+        file = directory.resolve("backup");
+        restore = Restore.from(file).store("lists").exact().fullSpeed();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void updateThatHasReadTheDamage_countsOnTopOfTheSavedRecord() throws IOException {
+        Records<Todo> lists = Records.open(node, "lists", new Todo("", 0, Set.of(), Map.of()));
+        lists.update("k", old -> new Todo("Groceries", 10, Set.of("a", "b"), Map.of("x/y", "1")));
+        Backup.of(node).writeTo(file);
+        lists.update("k", old -> new Todo("DAMAGED", 1_000_000, Set.of("b", "bad"), Map.of("bad", "2")));
+
+        lists.update("k", old -> {
+            assertThat(assertDoesNotThrow(() -> restore.into(node)).keys()).isEqualTo(Map.of(REPLACED, 1L));
+            assertThat(assertDoesNotThrow(() -> restore.into(node)).keys()).isEqualTo(Map.of(EQUAL, 1L));
+            return new Todo(old.title(), old.views() + 1, Set.of("b", "bad", "new"), old.notes());
+        });
+
+        assertThat(lists.get("k")).contains(new Todo("Groceries", 11, Set.of("a", "b", "new"), Map.of("x/y", "1")));
+    }
+
+    @Test
+    void damageThatIsWrittenAgain_isReported_butAnAddIsNot() throws IOException {
+        Store<byte[]> raw = store(node, "lists");
+        raw.put("plain", bytes("good"));
+        set("field", "/list", "[1]");
+        set("counted", "/list", "[1]");
+        Backup.of(node).writeTo(file);
+        raw.put("plain", bytes("bad"));
+        List.of("field", "counted", "new").forEach(key -> set(key, "/list", "[666]"));
+        ReadResult<byte[]> plain = raw.get("plain");
+
+        Restore.Summary done = restore.onProgress(progress -> {
+                    if (raw.get("new").siblings().isEmpty()) {
+                        raw.put("plain", bytes("bad, and more"), plain.context());
+                        List.of("field", "new").forEach(key -> set(key, "/list", "[666,2]"));
+                        documents().update("counted", old -> old.map(found -> found.add("/views", 1)));
+                    }
+                })
+                .into(node);
+
+        assertThat(done.keys()).containsEntry(REPLACED, 1L);
+        assertThat(done.problems())
+                .map(line -> line.substring(0, line.indexOf(':')))
+                .containsExactlyInAnyOrder("unsure lists/plain", "unsure lists/field", "unsure lists/new");
+    }
+
+    @Test
+    void whatNoChangeOfFieldsCanRepair_isRestoredToo() throws IOException {
+        Store<byte[]> raw = store(node, "lists");
+        List.of("full", "garbled", "expiring").forEach(key -> set(key, "/a", "x".repeat(600)));
+        // These little-endian numbers happen to be documents without paths.
+        raw.put("number", new byte[] {1, 0, 0, 0});
+        Map<String, Set<String>> saved = Contents.of(node, "lists");
+        Backup.of(node).writeTo(file);
+        documents().update("full", old -> old.map(found -> found.remove("/a").set("/" + "b".repeat(600), "1")));
+        documents().update("expiring", old -> old, Option.expiresAt(Instant.parse("2999-01-01T00:00:00Z")));
+        raw.put("garbled", bytes("?"));
+        raw.put("number", new byte[] {1, 2, 0, 0});
+
+        assertThat(restore.into(node).keys()).isEqualTo(Map.of(REPLACED, 4L));
+        assertThat(Contents.of(node, "lists")).isEqualTo(saved);
+    }
+
+    private Store<Document> documents() {
+        return node.store("lists", Document.CODEC, Document.RECONCILER);
+    }
+
+    private void set(String key, String path, String value) {
+        documents().update(key, old -> Optional.of(old.orElse(Document.EMPTY).set(path, value)));
+    }
+}

@@ -1,0 +1,126 @@
+package io.dynamo.backup;
+
+import static io.dynamo.backup.Contents.bytes;
+import static io.dynamo.backup.Contents.cluster;
+import static io.dynamo.backup.Contents.store;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores keys that are larger than one write may make them. */
+class RestoreLimitsTest {
+    private static final String[] SMALL = {
+        "limits.key",
+        "10B",
+        "limits.value",
+        "1KiB",
+        "limits.record",
+        "1KiB",
+        "limits.siblings-max",
+        "2",
+        "limits.siblings-warn",
+        "2",
+        "quorum.n",
+        "1",
+        "quorum.r",
+        "1",
+        "quorum.w",
+        "1"
+    };
+
+    private final LocalCluster source = cluster(1);
+    private final DynamoNode node = source.node("a");
+    private Path file;
+
+    @BeforeEach
+    void chooseFile(@TempDir Path directory) {
+        file = directory.resolve("backup");
+    }
+
+    @AfterEach
+    void close() {
+        source.close();
+    }
+
+    @Test
+    void siblingsAboveTheLimits_areRestored_alsoThroughANodeThatForwards() throws IOException {
+        write("many", 6, 1);
+        write("large", 2, 1_000);
+        Backup.of(node).writeTo(file);
+
+        try (LocalCluster target = cluster(2, SMALL)) {
+            for (String id : List.of("a", "b")) {
+                Restore.from(file).store("files").as(id).fullSpeed().into(target.node(id));
+
+                assertThat(Contents.of(target.node(id), id)).isEqualTo(Contents.of(node, "files"));
+            }
+        }
+    }
+
+    @Test
+    void refusedKeys_areListed_byADryRunToo_andTheOthersAreRestored() throws IOException {
+        write("a-very-long-key", 1, 1);
+        write("long", 1, 1_025);
+        write("many", 33, 1);
+        write("large", 17, 1_024);
+        write("most", 32, 512);
+        store(node, "users").put("alice", bytes("1"));
+        Backup.of(node).writeTo(file);
+
+        try (LocalCluster target = cluster(1, SMALL)) {
+            for (Restore restore : List.of(Restore.from(file).dryRun(), Restore.from(file))) {
+                Restore.Summary done = restore.fullSpeed().into(target.node("a"));
+
+                assertThat(done.keys()).isEqualTo(Map.of(Restore.Effect.CREATED, 2L, Restore.Effect.REFUSED, 4L));
+                assertThat(done.problems())
+                        .satisfiesExactlyInAnyOrder(
+                                line -> assertThat(line).contains("files/a-very-long-key", "limits.key"),
+                                line -> assertThat(line).contains("files/long", "1025", "limits.value"),
+                                line -> assertThat(line).contains("files/many", "33", "limits.siblings-max"),
+                                line -> assertThat(line).contains("files/large", "limits.record"));
+            }
+            assertThat(Contents.of(target.node("a"), "files")).containsOnlyKeys("most");
+            Store<byte[]> files = store(target.node("a"), "files");
+            assertThatThrownBy(() -> files.put("most", new byte[0], Context.none(), Option.restored()))
+                    .hasMessageContaining("limits.siblings-max");
+            assertThatThrownBy(() -> IntStream.range(0, 17)
+                            .forEach(i -> files.put("large", new byte[1_024], Context.none(), Option.restored())))
+                    .hasMessageContaining("limits.record");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void endlessLine_isRefusedBeforeItFillsTheHeap() throws IOException {
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(600 << 20);
+        }
+
+        assertThatIOException()
+                .isThrownBy(() -> Restore.from(file).into(node))
+                .withMessageContaining("line 1: the line is longer than");
+    }
+
+    private void write(String key, int siblings, int length) {
+        IntStream.range(0, siblings)
+                .forEach(i -> store(node, "files")
+                        .put(key, bytes(Character.toString('A' + i).repeat(length)), Context.none()));
+    }
+}
