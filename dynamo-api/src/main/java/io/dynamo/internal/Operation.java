@@ -194,17 +194,18 @@ class Operation<R> {
         return new OverloadedException(this + ": " + reason, OperationLimit.RETRY_AFTER);
     }
 
-    /** Returns a put or a delete with the id and the expiry that the options give it. */
-    final Write named(byte @Nullable [] value, Context seen) {
+    /** Returns a put or a delete with the id and the expiry that the options give it. A document was stamped with that id. */
+    final Write named(byte @Nullable [] value, Context seen, boolean isDocument) {
         Option.Id given = options.id();
         return given == null
-                ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS)
+                ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS, 0)
                 : new Write(
                         value,
                         seen,
                         options.expiry(),
                         given.id(),
-                        given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST);
+                        given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
+                        isDocument ? given.id().epochMillis() : 0);
     }
 
     /** Sends a write. */

@@ -11,6 +11,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.RequestOptions;
@@ -134,7 +135,10 @@ final class TypedStore<V> implements Store<V> {
     private Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
         Operation<WriteResult> write = operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
         byte[] encoded = value == null ? null : encode(value);
-        return new Call<>(write, () -> Operation.sendOnce(write, write.named(encoded, context), write.timeoutNanos));
+        return new Call<>(
+                write,
+                () -> Operation.sendOnce(
+                        write, write.named(encoded, context, value instanceof DocumentValue), write.timeoutNanos));
     }
 
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
@@ -147,7 +151,9 @@ final class TypedStore<V> implements Store<V> {
                 () -> replace.inTurn(() -> Step.await(
                         bytes.get(key, replace.options, replace.timeForRequest()),
                         read -> Operation.sendOnce(
-                                replace, replace.named(encoded, read.context()), replace.timeForRequest()))));
+                                replace,
+                                replace.named(encoded, read.context(), value instanceof DocumentValue),
+                                replace.timeForRequest()))));
     }
 
     private Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {

@@ -101,7 +101,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
             return new Step.Done<>(changed);
         }
         Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
-        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST), changed);
+        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, 0), changed);
     }
 
     /** If the replicas disagree, the value may be the remains of a failed write, which too few of them have. */

@@ -82,10 +82,16 @@ public interface ByteStore {
      * @param expiry when the value expires; null for the store's setting
      * @param id the id under which it can be retried
      * @param attempt whether it may have been tried before
+     * @param sinceMillis the write is refused if the coordinator's floor is above this time (ADR 0046); 0 for never
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Write(
-            byte @Nullable [] value, Context seen, @Nullable Expiry expiry, WriteId id, Attempt attempt) {
+            byte @Nullable [] value,
+            Context seen,
+            @Nullable Expiry expiry,
+            WriteId id,
+            Attempt attempt,
+            long sinceMillis) {
 
         /**
          * Returns the same write as a retry.
@@ -93,7 +99,7 @@ public interface ByteStore {
          * @return a write that any node may have applied already
          */
         public Write again() {
-            return new Write(value, seen, expiry, id, Attempt.RETRY_ELSEWHERE);
+            return new Write(value, seen, expiry, id, Attempt.RETRY_ELSEWHERE, sinceMillis);
         }
     }
 
@@ -138,6 +144,7 @@ public interface ByteStore {
      * @param sessionExpired see {@link io.dynamo.api.ReadResult#sessionExpired()}
      * @param answered the nodes whose answers were merged
      * @param trace the steps of the read, if asked for
+     * @param floorMillis the time above which a change of a document must be stamped (ADR 0046)
      */
     record Siblings(
             List<Sibling> values,
@@ -145,7 +152,8 @@ public interface ByteStore {
             boolean isConverged,
             boolean sessionExpired,
             List<String> answered,
-            Trace trace) {}
+            Trace trace,
+            long floorMillis) {}
 
     /**
      * A key that a scan has found.
@@ -167,7 +175,7 @@ public interface ByteStore {
     /**
      * The result of a read from every member.
      *
-     * @param beforeMillis the siblings include every update of the key whose write id is older than this time, in
+     * @param beforeMillis the siblings include every change of the document that was stamped before this time, in
      *     milliseconds since 1970, unless it will never be applied
      */
     record CompleteRead(Siblings siblings, long beforeMillis) {}

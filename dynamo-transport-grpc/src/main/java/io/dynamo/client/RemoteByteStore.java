@@ -103,7 +103,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                     .setMode(mode)
                     .setKey(key)
                     .setSeen(ApiMapper.seen(write.seen()))
-                    .setOptions(OptionMapper.write(options, null))
+                    .setOptions(OptionMapper.write(options, null).toBuilder().setSinceMillis(write.sinceMillis()))
                     .build();
             return send(
                     KeyValueGrpc.getDeleteMethod(),
@@ -119,7 +119,8 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 .setKey(key)
                 .setValue(ByteString.copyFrom(write.value()))
                 .setSeen(ApiMapper.seen(write.seen()))
-                .setOptions(OptionMapper.write(options, write.expiry()))
+                .setOptions(
+                        OptionMapper.write(options, write.expiry()).toBuilder().setSinceMillis(write.sinceMillis()))
                 .build();
         return send(
                 KeyValueGrpc.getPutMethod(),

@@ -197,6 +197,8 @@ final class MembershipCodec {
                 .setClusterState(handshake.clusterState())
                 .setCopying(handshake.copying())
                 .setWallMillis(handshake.wallMillis())
+                .setFloorMillis(handshake.floor().millis())
+                .setFloorMayRise(handshake.floor().mayRise())
                 .setStoresDigest(handshake.stores().digest());
         handshake
                 .stores()
@@ -237,7 +239,8 @@ final class MembershipCodec {
                 in.getCopying(),
                 in.getWallMillis(),
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
-                new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())));
+                new Handshake.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
+                new Handshake.Promise(in.getFloorMillis(), in.getFloorMayRise()));
     }
 
     private static Map<String, StoreDefinition> decode(List<Wire.StoreDefinition> in) {

@@ -179,6 +179,7 @@ final class ReplicaCodec {
                 .setSeen(wrap(write.seen()))
                 .setBlind(write.blind())
                 .setRestored(write.restored())
+                .setSinceMillis(write.sinceMillis())
                 .setSeenTimestamp(write.seenTimestamp())
                 .setIdMillis(write.id().epochMillis())
                 .setIdRandom(write.id().random())
@@ -202,7 +203,8 @@ final class ReplicaCodec {
                 in.getTombstone() ? null : in.getValue().toByteArray(),
                 new Expiry(in.getExpiresAfterMillis(), in.getExpiresAtMillis()),
                 in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY,
-                in.getRestored());
+                in.getRestored(),
+                in.getSinceMillis());
         return new CoordinatePutRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),

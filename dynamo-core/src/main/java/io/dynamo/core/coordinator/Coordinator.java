@@ -30,6 +30,7 @@ import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -382,9 +383,23 @@ public final class Coordinator {
             request.refuseUnreachable();
             return;
         }
+        refuseBelowFloor(key, command);
         WriteLimits.check(replica, store, key, command);
         StorageRoom.require(services.engine(), replica, store, key, command);
         request.begin();
+    }
+
+    /** A document may have been settled up to the floor, and its merge would drop an older change (ADR 0046). */
+    private void refuseBelowFloor(StoredKey key, WriteCommand command) {
+        long floorMillis = services.node().floor().millis();
+        if (command.sinceMillis() != 0 && command.sinceMillis() < floorMillis) {
+            throw new WriteIdException(
+                    "put " + key + ": the change dates from " + Instant.ofEpochMilli(command.sinceMillis())
+                            + "; allowed: " + Instant.ofEpochMilli(floorMillis)
+                            + " or later, which update chooses by itself",
+                    command.isRetry() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                    command.id());
+        }
     }
 
     private void refuseOldWriteId(WriteCommand command) {

@@ -31,6 +31,9 @@ public record MetaKey(String name) {
     /** This node's Paxos vote on the next cluster state. */
     public static final MetaKey VOTE = new MetaKey("vote");
 
+    /** The {@link Floor}. */
+    public static final MetaKey FLOOR = new MetaKey("floor");
+
     /** The table of all members' data directories, which spreads by gossip. */
     public static final MetaKey DIRECTORIES = new MetaKey("members");
 

@@ -122,7 +122,14 @@ final class NodeByteStore implements ByteStore {
         }
         Context context = tokens.context(
                 scope(store, generation), key, read.set().context(), read.set().highestTimestamp());
-        return new Siblings(values, context, read.isConverged(), read.sessionExpired(), read.answered(), read.trace());
+        return new Siblings(
+                values,
+                context,
+                read.isConverged(),
+                read.sessionExpired(),
+                read.answered(),
+                read.trace(),
+                node.floor().writersMillis());
     }
 
     @Override
@@ -141,7 +148,8 @@ final class NodeByteStore implements ByteStore {
                 write.value(),
                 Objects.requireNonNullElse(write.expiry(), expiry),
                 write.attempt(),
-                options.restored());
+                options.restored(),
+                write.sinceMillis());
         node.stores().use(store, expected);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
         return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {

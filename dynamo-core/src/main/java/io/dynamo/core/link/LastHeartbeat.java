@@ -19,9 +19,11 @@ record LastHeartbeat(
         int copying,
         long clusterState,
         long wallMillis,
-        long storesDigest) {
+        long storesDigest,
+        Handshake.Promise floor) {
 
-    static final LastHeartbeat NONE = new LastHeartbeat(0, Handshake.Background.NONE, true, false, 0, 0, 0, 0);
+    static final LastHeartbeat NONE =
+            new LastHeartbeat(0, Handshake.Background.NONE, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
@@ -32,7 +34,8 @@ record LastHeartbeat(
                 heartbeat.copying(),
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),
-                heartbeat.stores().digest());
+                heartbeat.stores().digest(),
+                heartbeat.floor());
     }
 
     /** Errs on the early side: the member's clock may run 0.2 % slower than this one. */

@@ -158,6 +158,10 @@ public final class PeerLink implements Peer {
         return last.storesDigest();
     }
 
+    public Handshake.Promise floor() {
+        return last.floor();
+    }
+
     public long clusterState() {
         return last.clusterState();
     }

@@ -4,6 +4,7 @@ import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.link.HeartbeatTimes;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.Envelope;
@@ -30,6 +31,7 @@ final class Heartbeats {
     private final HeartbeatTimes times;
     private volatile Supplier<Handshake.Background> background = () -> Handshake.Background.NONE;
     private volatile BooleanSupplier isCatchingUp = () -> true;
+    private volatile boolean canReadAll;
 
     Heartbeats(
             NodeServices services,
@@ -56,6 +58,20 @@ final class Heartbeats {
     /** Begins a round: a frame that names the next heartbeat was sent after this time. */
     void round() {
         times.note(numbers.get() + 1, services.runtime().nanoTime());
+    }
+
+    /** Passes the members' reports to the floor. Thread: the control lane. */
+    void advanceFloor(RoutingTable routing, Collection<PeerLink> links) {
+        canReadAll = routing.obstacle().isEmpty() && services.recovery().count(services.partitions()) == 0;
+        boolean mayRise = canReadAll;
+        long lowestMillis = services.floor().storedMillis();
+        for (PeerLink link : links) {
+            if (!link.isSelf() && !link.isRemoved()) {
+                lowestMillis = Math.min(lowestMillis, link.floor().millis());
+                mayRise &= link.floor().mayRise();
+            }
+        }
+        services.floor().round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise);
     }
 
     /** Returns whether a frame may be older than {@code message.lifetime}. */
@@ -110,7 +126,8 @@ final class Heartbeats {
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),
                 states.keepsAddresses() ? states.ownAddress() : null,
-                new Handshake.Definitions(services.stores().digest(), news));
+                new Handshake.Definitions(services.stores().digest(), news),
+                new Handshake.Promise(services.floor().storedMillis(), canReadAll));
     }
 
     /**

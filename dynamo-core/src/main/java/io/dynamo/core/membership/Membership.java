@@ -189,6 +189,7 @@ public final class Membership {
         boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
             services.control().execute(gossip::round);
+            services.control().execute(() -> heartbeats.advanceFloor(routing(), links.values()));
             callSeeds();
         }
         long now = services.runtime().nanoTime();
@@ -482,6 +483,7 @@ public final class Membership {
         boolean isNew = link.session() != handshake.session();
         long now = services.runtime().nanoTime();
         services.stores().learn(handshake.stores().news());
+        services.floor().raise(handshake.floor().millis());
         link.linked(handshake, now);
         services.incarnations()
                 .runs()

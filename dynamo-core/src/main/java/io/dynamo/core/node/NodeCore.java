@@ -18,6 +18,7 @@ import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
+import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.NodeIdentity;
@@ -528,6 +529,10 @@ public final class NodeCore {
 
     public StoreDefinitions stores() {
         return services.stores();
+    }
+
+    public Floor floor() {
+        return services.floor();
     }
 
     /** Returns the stores that were opened, written or configured, sorted by name. */

@@ -78,6 +78,16 @@ public interface RoutingTable {
         return preferenceList(0);
     }
 
+    /** Returns why a key cannot be read from every other member now; empty if it can. */
+    default String obstacle() {
+        for (Peer member : members()) {
+            if (!member.isSelf() && (!member.isUp() || member.copying() > 0)) {
+                return "member " + member.id() + " is down or recovering";
+            }
+        }
+        return isMoving() ? "partitions are moving" : "";
+    }
+
     /**
      * Returns the time that has passed on the wall clocks of all members that were heard. One wrong clock must not
      * remove anything, so no time has passed for a node that has heard none of the others.

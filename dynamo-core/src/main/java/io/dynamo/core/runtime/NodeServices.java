@@ -1,6 +1,7 @@
 package io.dynamo.core.runtime;
 
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
@@ -24,6 +25,7 @@ public record NodeServices(
         IncarnationStore incarnations,
         RecoveryState recovery,
         StoreDefinitions stores,
+        Floor floor,
         NodeStats stats,
         EventSink events,
         StopReason stopReason,
@@ -44,6 +46,7 @@ public record NodeServices(
                 incarnations,
                 new RecoveryState(runtime, engine),
                 new StoreDefinitions(settings, runtime, new MetaStore(engine)),
+                new Floor(settings.requests(), runtime, new MetaStore(engine)),
                 new NodeStats(),
                 new EventSink(settings.nodeId(), runtime),
                 stopReason,

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the new value; null to delete the key
  * @param attempt whether an earlier attempt may have been applied, and where
  * @param restored whether the limits of a restore apply
+ * @param sinceMillis see {@link io.dynamo.spi.ByteStore.Write#sinceMillis}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -27,7 +28,8 @@ public record WriteCommand(
         byte @Nullable [] value,
         Expiry expiry,
         Attempt attempt,
-        boolean restored) {
+        boolean restored,
+        long sinceMillis) {
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** Describes an ordinary write. */
@@ -39,7 +41,7 @@ public record WriteCommand(
             byte @Nullable [] value,
             Expiry expiry,
             Attempt attempt) {
-        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false);
+        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false, 0);
     }
 
     public NodeEvent.Operation operation() {
@@ -52,7 +54,7 @@ public record WriteCommand(
 
     /** Returns the same write as another attempt. */
     public WriteCommand as(Attempt other) {
-        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored);
+        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis);
     }
 
     /**

@@ -47,11 +47,12 @@ public final class MembershipProtocol {
             int copying,
             long wallMillis,
             @Nullable Address address,
-            Definitions stores)
+            Definitions stores,
+            Promise floor)
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 14;
+        public static final int PROTOCOL = 15;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -101,6 +102,16 @@ public final class MembershipProtocol {
 
             /** No store is defined. */
             public static final Definitions NONE = new Definitions(0, Collections.emptyMap());
+        }
+
+        /**
+         * The floor that a node has stored (ADR 0046).
+         *
+         * @param mayRise whether a complete read could succeed on that node
+         */
+        public record Promise(long millis, boolean mayRise) {
+            /** Nothing is promised. */
+            public static final Promise NONE = new Promise(0, false);
         }
 
         /** A setting that must be equal on all nodes. */

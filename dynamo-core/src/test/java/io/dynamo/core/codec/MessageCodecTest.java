@@ -118,7 +118,8 @@ class MessageCodecTest {
             0,
             1_700_000_000_000L,
             null,
-            new Handshake.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))));
+            new Handshake.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))),
+            new Handshake.Promise(1_699_999_930_000L, true));
 
     /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
@@ -239,7 +240,8 @@ class MessageCodecTest {
                         0,
                         0,
                         null,
-                        Handshake.Definitions.NONE));
+                        Handshake.Definitions.NONE,
+                        Handshake.Promise.NONE));
     }
 
     private static List<Message> ofThoseWhoForget() {
@@ -267,10 +269,15 @@ class MessageCodecTest {
                 12,
                 0,
                 address,
-                Handshake.Definitions.NONE);
+                Handshake.Definitions.NONE,
+                Handshake.Promise.NONE);
     }
 
     private static Handshake withState(Handshake.DirectoryState state) {
+        return handshake(state, Handshake.Background.NONE);
+    }
+
+    private static Handshake handshake(Handshake.DirectoryState state, Handshake.Background load) {
         return new Handshake(
                 "shop",
                 2,
@@ -279,14 +286,15 @@ class MessageCodecTest {
                 List.of(),
                 0,
                 state,
-                Handshake.Background.NONE,
+                load,
                 false,
                 false,
                 0,
                 0,
                 0,
                 null,
-                Handshake.Definitions.NONE);
+                Handshake.Definitions.NONE,
+                Handshake.Promise.NONE);
     }
 
     private static List<Message> ofHeartbeats() {
@@ -308,23 +316,11 @@ class MessageCodecTest {
                         0,
                         0,
                         null,
-                        Handshake.Definitions.NONE),
-                new Handshake(
-                        "shop",
-                        2,
-                        new byte[] {9},
-                        1,
-                        List.of(),
-                        0,
+                        Handshake.Definitions.NONE,
+                        Handshake.Promise.NONE),
+                handshake(
                         Handshake.DirectoryState.started(1_700_000_000_000L),
-                        new Handshake.Background(1.0 / 32, true),
-                        false,
-                        false,
-                        0,
-                        0,
-                        0,
-                        null,
-                        Handshake.Definitions.NONE));
+                        new Handshake.Background(1.0 / 32, true)));
     }
 
     private static List<Message> ofThoseOnAnOlderCopy() {

@@ -49,7 +49,8 @@ class PeerLinkTest {
                 0,
                 0,
                 null,
-                Handshake.Definitions.NONE);
+                Handshake.Definitions.NONE,
+                Handshake.Promise.NONE);
     }
 
     @Test

@@ -108,6 +108,7 @@ public final class ApiMapper {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
+                .setFloorMillis(read.floorMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
                 .setTrace(TraceMapper.toProto(read.trace()))
@@ -131,7 +132,8 @@ public final class ApiMapper {
                 response.getConverged(),
                 response.getSessionExpired(),
                 response.getAnsweredList(),
-                TraceMapper.fromProto(response.getTrace()));
+                TraceMapper.fromProto(response.getTrace()),
+                response.getFloorMillis());
     }
 
     public static ScanResponse page(Page<Scanned> page, long ring) {

@@ -160,7 +160,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         RequestOptions options =
                 RequestOptions.of(value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
         Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
-        Write write = new Write(value, ApiMapper.context(seen), options.expiry(), name.id(), attempt);
+        Write write =
+                new Write(value, ApiMapper.context(seen), options.expiry(), name.id(), attempt, given.getSinceMillis());
         return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
     }
 

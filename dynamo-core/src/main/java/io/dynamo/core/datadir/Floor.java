@@ -1,0 +1,107 @@
+package io.dynamo.core.datadir;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.spi.NodeRuntime;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the time below which this node coordinates no change of a document. It never goes back (ADR 0046).
+ *
+ * <p>Thread: any reads it; the control lane changes it.
+ */
+public final class Floor {
+    private static final long STEP_MILLIS = 30_000;
+    private static final long OVERDUE_MILLIS = 4 * STEP_MILLIS;
+
+    /** A floor that all members have stored, and when the last write from below it will have arrived. */
+    private record Agreed(long millis, long completeNanos) {}
+
+    private final NodeRuntime runtime;
+    private final MetaStore meta;
+    private final long flightMillis;
+    private final long lagMillis;
+    private final Deque<Agreed> agreed = new ArrayDeque<>();
+    private long raisedNanos;
+    private volatile long millis;
+    private volatile long storedMillis;
+    private volatile long completeMillis;
+    private volatile boolean isStoring;
+
+    public Floor(NodeSettings.Requests limits, NodeRuntime runtime, MetaStore meta) {
+        this.runtime = runtime;
+        this.meta = meta;
+        // A minted write is sent for at most the retention of its id, and may then wait in a frame.
+        this.flightMillis = limits.idTtl().plus(limits.messageLifetime()).toMillis();
+        this.lagMillis =
+                flightMillis + limits.idTtl().plus(limits.clockSkewMax()).toMillis();
+        byte[] stored = meta.get(MetaKey.FLOOR);
+        this.storedMillis = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+        this.millis = storedMillis;
+        this.raisedNanos = runtime.nanoTime();
+    }
+
+    public long millis() {
+        return millis;
+    }
+
+    /** Returns the floor that survives a restart. Only this one is promised to other members. */
+    public long storedMillis() {
+        return storedMillis;
+    }
+
+    /** Returns the floor for writers. It has a margin, as the floor may rise before their write arrives. */
+    public long writersMillis() {
+        return millis + lagMillis / 2;
+    }
+
+    /** Returns the time up to which a complete read that begins now has every change. */
+    public long completeMillis() {
+        return completeMillis;
+    }
+
+    /** Returns whether complete reads are minutes further behind this node's clock than usual. */
+    public boolean isOverdue() {
+        return runtime.wallMillis() - completeMillis > lagMillis + flightMillis + OVERDUE_MILLIS;
+    }
+
+    /** Adopts a floor if it is higher. Any later call repeats a write that has failed. */
+    public void raise(long toMillis) {
+        if (toMillis > millis) {
+            millis = toMillis;
+            raisedNanos = runtime.nanoTime();
+        }
+        long next = millis;
+        if (!isStoring && next > storedMillis) {
+            isStoring = true;
+            Runnable stored = () -> {
+                storedMillis = next;
+                isStoring = false;
+            };
+            byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(next).array();
+            meta.sync(MetaKey.FLOOR.put(bytes), stored, failure -> isStoring = false);
+        }
+    }
+
+    /**
+     * Notes what the members report, and raises the floor if that is due.
+     *
+     * @param lowestMillis the lowest floor that a member has stored
+     * @param slowestMillis the time on the slowest clock
+     * @param mayRise whether a complete read could succeed on every member
+     */
+    public void round(long lowestMillis, long slowestMillis, boolean mayRise) {
+        long now = runtime.nanoTime();
+        if (lowestMillis > (agreed.isEmpty() ? completeMillis : agreed.getLast().millis())) {
+            agreed.add(new Agreed(lowestMillis, now + TimeUnit.MILLISECONDS.toNanos(flightMillis)));
+        }
+        while (!agreed.isEmpty() && now - agreed.getFirst().completeNanos() >= 0) {
+            completeMillis = agreed.remove().millis();
+        }
+        boolean isDue = lowestMillis >= millis && TimeUnit.NANOSECONDS.toMillis(now - raisedNanos) >= STEP_MILLIS;
+        // At half speed, clocks that were set back catch up with the floor.
+        raise(mayRise && isDue ? Math.max(millis + STEP_MILLIS / 2, slowestMillis - lagMillis) : millis);
+    }
+}
