@@ -28,7 +28,7 @@ final class DocumentWriter {
     Document stamp(String key, Document document, WriteId write) {
         int slot = key.hashCode() * 0x9E3779B9 >>> Integer.numberOfLeadingZeros(SLOTS - 1);
         @Nullable Dot[] known = dots();
-        Document.Stamped stamped = document.stamp(write, known[slot]);
+        Document.Stamped stamped = document.stamp(write, write.epochMillis() - 30_000, known[slot]);
         known[slot] = stamped.dot();
         return stamped.document();
     }

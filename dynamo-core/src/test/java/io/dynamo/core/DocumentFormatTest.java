@@ -24,7 +24,6 @@ class DocumentFormatTest {
     }
 
     private static Document written(Document document, int writer) {
-        return document.stamp(new WriteId(1_700_000_000_000L + writer, writer), null)
-                .document();
+        return document.stamp(new WriteId(1_700_000_000_000L + writer, writer));
     }
 }

@@ -4,11 +4,13 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteId;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Values are JSON text by convention, so that tools can show them; this class does not parse them.
  *
  * <ul>
- *   <li>Concurrent changes of different paths all survive. At the same path, the later {@link #set} or {@link #remove}
- *       wins.
+ *   <li>Concurrent changes of different paths all survive. At the same path the later {@link #set} wins, and a
+ *       {@link #remove} takes only the values that it has seen.
  *   <li>Each {@link #add} counts exactly once. Removing a sum takes the adds that it has seen, and leaves concurrent
  *       ones. Only an add that came earlier, and that the removal missed for over a minute, may be taken as well.
- *   <li>Removing a path wins over a concurrent change below it.
+ *   <li>Removing a path wins over a concurrent change below it. Deleting the key does not.
  * </ul>
  *
  * <p>Changes are <em>pending</em> until {@link io.dynamo.api.Store#update} stamps them. A document with pending changes
@@ -33,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  * posts.update("7", old -> Optional.of(old.orElse(Document.EMPTY).add("/likes", 1)));
  * }</pre>
  *
- * <p>A document remembers the writers and removals of the last minutes; {@code update} drops older ones. That pauses
- * while a member is down, and needs clocks that differ by no more than {@code clock.skew-max}.
+ * <p>Removed names and values leave the encoded bytes at once. A document remembers its writers of the last minutes, and
+ * {@code update} drops older ones while all members are up.
  */
 public final class Document implements DocumentValue<Document> {
     /** The document without paths. */
-    public static final Document EMPTY = new Document(new Tree(0), null);
+    public static final Document EMPTY = new Document(new Tree(0, 0));
 
     /** The value that a missing parent gets when a path below it is changed. */
     public static final String BRANCH = "{}";
@@ -49,28 +51,57 @@ public final class Document implements DocumentValue<Document> {
      * <p>Errors: {@link IllegalStateException} when encoding a document with pending changes;
      * {@link IllegalArgumentException} when decoding other bytes.
      */
-    public static final Codec<Document> CODEC = Codec.of(
-            document -> TreeCodec.encode(document.stamped()), bytes -> new Document(TreeCodec.decode(bytes), null));
+    public static final Codec<Document> CODEC =
+            Codec.of(document -> TreeCodec.encode(document.stamped()), bytes -> new Document(TreeCodec.decode(bytes)));
 
     /** Merges documents. Throws {@link IllegalStateException} if one has pending changes. */
     public static final Reconciler<Document> RECONCILER =
-            (a, b) -> new Document(Tree.merge(a.stamped(), b.stamped()), null);
+            (a, b) -> new Document(new Merge(a.stamped(), b.stamped()).result());
 
-    private static final long ACTOR_LIFE_MILLIS = 60_000;
+    private static final long MINUTE = 60_000;
+    private static final long ABOVE_FLOOR_MILLIS = 30_000;
     private static final int OLD_ENTRIES_MAX = 16;
-    private static final WriteId PREVIEW = new WriteId(0, 0);
 
     private final Tree stored;
     private final @Nullable Change last;
-    // The stored tree with the pending changes applied; made when it is first read.
-    private volatile @Nullable Tree preview;
+    private final Preview preview;
 
     /** A pending change, linked to the one before it. */
-    private record Change(@Nullable Change before, Consumer<Draft> action) {}
+    private record Change(@Nullable Change before, int number, Consumer<Draft> action) {}
 
-    private Document(Tree stored, @Nullable Change last) {
+    /** Applies pending changes for reads. A chain of changes shares one, so that each read applies only the new ones. */
+    private static final class Preview {
+        private @Nullable Draft draft;
+        private @Nullable Change applied;
+
+        synchronized <T> T read(Tree stored, @Nullable Change last, Function<Draft, T> question) {
+            Change common = last;
+            while (common != null && (applied == null || common.number > applied.number)) {
+                common = common.before;
+            }
+            if (draft == null || common != applied) {
+                draft = new Draft(stored, new Dot(Deduction.BASE, 1, stored.settledMillis, stored.generation), 0);
+                applied = null;
+            }
+            apply(draft, applied, last);
+            applied = last;
+            return question.apply(draft);
+        }
+    }
+
+    private Document(Tree stored) {
+        this(stored, null, new Preview());
+    }
+
+    private Document(Tree stored, @Nullable Change last, Preview preview) {
         this.stored = stored;
         this.last = last;
+        this.preview = preview;
+    }
+
+    /** {@return whether these bytes begin as an encoded document does} Decoding them may still fail. */
+    public static boolean isEncoded(byte[] bytes) {
+        return TreeCodec.hasMagic(bytes);
     }
 
     /**
@@ -86,12 +117,12 @@ public final class Document implements DocumentValue<Document> {
 
     /** {@return the value at a path; empty if it was never set, or was removed} */
     public Optional<String> get(String path) {
-        return Optional.ofNullable(current().value(checked(path)));
+        return read(draft -> Optional.ofNullable(draft.tree.slot(checked(path)).value()));
     }
 
     /** {@return the sum of the adds at a path; 0 if there are none} It wraps around like a {@code long}. */
     public long sum(String path) {
-        return current().sum(checked(path));
+        return read(draft -> draft.tree.sum(checked(path)));
     }
 
     /**
@@ -101,10 +132,15 @@ public final class Document implements DocumentValue<Document> {
      * @return their names, sorted
      */
     public List<String> children(String path) {
-        return current().children(path.isEmpty() ? path : checked(path)).stream()
+        return read(draft -> draft.tree.children(path.isEmpty() ? path : checked(path))).stream()
                 .map(name -> name.replace("~1", "/").replace("~0", "~"))
                 .sorted()
                 .toList();
+    }
+
+    /** {@return a lower bound of the encoded size in bytes, pending changes included} */
+    public long size() {
+        return read(draft -> draft.tree.size);
     }
 
     /** Sets a value, in place of all that this document has at the path and below it. */
@@ -112,6 +148,13 @@ public final class Document implements DocumentValue<Document> {
         checked(path);
         checkText("value", value);
         return then(draft -> draft.set(path, value));
+    }
+
+    /** Sets a value if the path has none. Any concurrent {@link #set} wins over it, and so does an earlier default. */
+    public Document setDefault(String path, String value) {
+        checked(path);
+        checkText("value", value);
+        return then(draft -> draft.setDefault(path, value));
     }
 
     /** Adds to the sum at a path. A sum is kept beside the value of the same path, if there is one. */
@@ -126,57 +169,106 @@ public final class Document implements DocumentValue<Document> {
         return then(draft -> draft.remove(path));
     }
 
+    /** Removes all paths, as a delete of the key does. Concurrent changes survive at any depth. */
+    public Document clear() {
+        return then(Draft::clear);
+    }
+
+    /**
+     * Continues the history of a deleted key, so that what the delete took stays removed. For implementations of {@link
+     * io.dynamo.api.Store}.
+     *
+     * @return {@code cleared} with this document's pending changes; this document if it was not built from {@link #EMPTY}
+     */
+    public Document after(Document cleared) {
+        return stored == EMPTY.stored ? cleared.then(draft -> apply(draft, null, last)) : this;
+    }
+
     private Document then(Consumer<Draft> action) {
-        return new Document(stored, new Change(last, action));
+        return last == null
+                ? new Document(stored, new Change(null, 1, action), new Preview())
+                : new Document(stored, new Change(last, last.number + 1, action), preview);
+    }
+
+    private static void apply(Draft draft, @Nullable Change after, @Nullable Change last) {
+        if (last != after) {
+            Deque<Change> inOrder = new ArrayDeque<>();
+            for (Change change = last; change != null && change != after; change = change.before) {
+                inOrder.push(change);
+            }
+            inOrder.forEach(change -> change.action.accept(draft));
+        }
     }
 
     /** {@return whether the document must be stamped before it is encoded or merged} */
     public boolean hasPendingChanges() {
-        return last != null && !current().equals(stored);
+        return last != null && read(Draft::isChanged);
     }
 
     /**
-     * Names the last update of a writer that changed a sum. An actor stands for one writer of one key, for at most a minute.
+     * Names one update of a document.
      *
-     * @param endMillis when the actor ends, in milliseconds since 1970
-     * @param random tells actors with the same end apart
+     * @param actor a writer of one key, each of whose updates has seen the one before
      * @param counter the number of the actor's updates
+     * @param millis when it was stamped, in milliseconds since 1970; never below the cluster's floor
+     * @param generation names the last delete that it has seen
      */
-    public record Dot(long endMillis, long random, long counter) {}
+    public record Dot(long actor, long counter, long millis, long generation) {
+        static final Dot LOWEST = new Dot(Long.MIN_VALUE, 0, Long.MIN_VALUE, 0);
+        static final Comparator<Dot> ORDER =
+                Comparator.comparingLong(Dot::actor).thenComparingLong(Dot::counter);
+    }
 
     /**
      * A document without pending changes.
      *
      * @param dot what the same writer passes to its next {@link #stamp} of this key
+     * @param sinceMillis the write must be refused if the cluster's floor is above this time; 0 if nothing was stamped
      */
-    public record Stamped(Document document, @Nullable Dot dot) {}
+    public record Stamped(Document document, @Nullable Dot dot, long sinceMillis) {}
 
     /**
      * Applies the pending changes. For implementations of {@link io.dynamo.api.Store}.
      *
      * @param write the new id of the write that will store the result
-     * @param previous the dot of this writer's previous stamp of the key, whatever became of that write; null if unknown.
-     *     Its actor goes on only if this document has that update
+     * @param floorMillis the floor that the read has returned (ADR 0046)
+     * @param previous the dot of this writer's last stamp of the key that may have been stored; null if unknown. Its actor
+     *     goes on only if this document has that update
      */
-    public Stamped stamp(WriteId write, @Nullable Dot previous) {
-        Objects.requireNonNull(write, "write");
-        if (last == null) {
-            return new Stamped(this, previous);
-        }
-        // A merge would take a change from before that time for one that it has seen.
-        long millis = Math.max(write.epochMillis(), stored.settledMillis);
-        Dot dot = previous != null && millis <= previous.endMillis() && stored.has(previous)
-                ? new Dot(previous.endMillis(), previous.random(), previous.counter() + 1)
-                : new Dot(millis + ACTOR_LIFE_MILLIS, write.random(), 1);
+    public Stamped stamp(WriteId write, long floorMillis, @Nullable Dot previous) {
+        long wallMillis = Objects.requireNonNull(write, "write").epochMillis();
+        long millis = Math.max(wallMillis, Math.max(floorMillis + ABOVE_FLOOR_MILLIS, stored.settledMillis));
+        long actor = write.random() ^ Long.reverse(wallMillis);
+        Dot from = previous != null && continues(previous, floorMillis, millis)
+                ? previous
+                : new Dot(actor == Deduction.BASE ? 1 : actor, 0, millis, 0);
+        Dot dot = new Dot(from.actor, from.counter + 1, Math.max(millis, from.millis), stored.generation);
 
-        Deque<Consumer<Draft>> inOrder = new ArrayDeque<>();
-        for (Change change = last; change != null; change = change.before()) {
-            inOrder.push(change.action());
-        }
-        Draft draft = new Draft(stored, new Tag(millis, write.random()), dot);
-        inOrder.forEach(action -> action.accept(draft));
-        Tree tree = draft.finish();
-        return new Stamped(new Document(tree, null), tree.has(dot) ? dot : previous);
+        Draft draft = new Draft(stored, dot, wallMillis);
+        apply(draft, null, last);
+        return draft.isChanged()
+                ? new Stamped(new Document(draft.tree), draft.finish(), from.millis)
+                : new Stamped(new Document(stored), previous, 0);
+    }
+
+    private boolean continues(Dot previous, long floorMillis, long millis) {
+        // Only settling drops the adds of several actors that cancel out, so those actors must end.
+        boolean shouldEnd = previous.millis / MINUTE != millis / MINUTE
+                && millis - floorMillis < 2 * MINUTE
+                && stored.zeroSums(previous.actor).size() > Math.max(Draft.ZERO_SUMS_MAX, stored.slots.size() / 8);
+        // An actor from a clock that was ahead would hand its time on, and never settle.
+        boolean isCurrent = previous.millis >= floorMillis && previous.millis <= millis + MINUTE;
+        return isCurrent && !shouldEnd && previous.equals(stored.lastDot(previous.actor));
+    }
+
+    /** {@return the time before which the document has seen every change, in milliseconds since 1970} */
+    public long settledMillis() {
+        return stored.settledMillis;
+    }
+
+    /** {@return the number of writers and removals of sums that the document remembers} */
+    public int unsettled() {
+        return stored.context.size() + stored.deductions.size();
     }
 
     /** {@return whether settling at this time, in milliseconds since 1970, would drop enough to be worth a read} */
@@ -191,7 +283,7 @@ public final class Document implements DocumentValue<Document> {
      *     later merge drops the others
      */
     public Document settle(long beforeMillis) {
-        return new Document(stored.settled(beforeMillis), last);
+        return new Document(stored.settled(beforeMillis), last, new Preview());
     }
 
     @Override
@@ -204,13 +296,12 @@ public final class Document implements DocumentValue<Document> {
         return document;
     }
 
+    private <T> T read(Function<Draft, T> question) {
+        return preview.read(stored, last, question);
+    }
+
     private Tree current() {
-        Tree tree = last == null ? stored : preview;
-        if (tree == null) {
-            tree = stamp(PREVIEW, null).document().stored;
-            preview = tree;
-        }
-        return tree;
+        return hasPendingChanges() ? read(draft -> draft.tree.copy()) : stored;
     }
 
     private Tree stamped() {
@@ -234,8 +325,10 @@ public final class Document implements DocumentValue<Document> {
     /** UTF-8 replaces half a surrogate pair by '?', so that two different texts would become one. */
     private static void checkText(String what, String text) {
         Objects.requireNonNull(text, what);
-        if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
-            throw new IllegalArgumentException("the " + what + " has half a surrogate pair; allowed: Unicode text");
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i)) && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
+                throw new IllegalArgumentException("the " + what + " has half a surrogate pair; allowed: Unicode text");
+            }
         }
     }
 
@@ -252,6 +345,6 @@ public final class Document implements DocumentValue<Document> {
 
     @Override
     public String toString() {
-        return "Document" + current();
+        return read(draft -> "Document" + draft.tree);
     }
 }

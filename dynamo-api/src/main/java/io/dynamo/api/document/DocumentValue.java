@@ -23,6 +23,6 @@ public interface DocumentValue<V> {
      * @return the value without pending changes
      */
     default V stamp(WriteId write) {
-        return with(document().stamp(write, null).document());
+        return with(document().stamp(write, 0, null).document());
     }
 }

@@ -1,87 +1,136 @@
 package io.dynamo.api.document;
 
 import io.dynamo.api.document.Document.Dot;
+import io.dynamo.api.document.Slot.Cell;
+import io.dynamo.api.document.Slot.Share;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the changes of one update to a copy of a tree. All cells that it writes get the same tag, so of two concurrent
- * updates, one wins at all paths that both have set.
+ * Applies the changes of one update to a copy of a tree. The copy never has orphans. All cells of an update get the same
+ * rank, so of two concurrent updates, one wins at all paths that both have set.
  */
 final class Draft {
-    private final Tree before;
-    private final Tree tree;
-    private final Tag update;
-    private final Dot dot;
-    private final Set<String> written = new HashSet<>();
-    // Applied last: an actor has one total for each update, and a removal must not take a part of it.
-    private final NavigableMap<String, Long> adds = new TreeMap<>();
+    static final int ZERO_SUMS_MAX = 32;
 
-    Draft(Tree before, Tag update, Dot dot) {
+    final Tree tree;
+
+    private final Tree before;
+    private final long wallMillis;
+    private Dot dot;
+
+    Draft(Tree before, Dot dot, long wallMillis) {
+        this.tree = before.copy();
         this.before = before;
-        this.update = update;
         this.dot = dot;
-        this.tree = new Tree(before.settledMillis);
-        tree.cells.putAll(before.cells);
-        tree.sums.putAll(before.sums);
+        this.wallMillis = wallMillis;
+        List<String> orphans = before.orphans();
+        orphans.stream().filter(this::missedADelete).forEach(path -> setDefault(Tree.parent(path), Document.BRANCH));
+        if (!orphans.isEmpty()) {
+            tree.orphans().forEach(this::remove);
+        }
+    }
+
+    private boolean missedADelete(String path) {
+        Slot slot = tree.slot(path);
+        return slot.cells().stream().anyMatch(cell -> cell.dot().generation() < tree.generation)
+                || slot.shares().stream()
+                        .anyMatch(share -> tree.lastDot(share.actor()).generation() < tree.generation);
     }
 
     void set(String path, String value) {
-        createParent(path);
         remove(path);
-        write(path, value);
+        create(path, value, wallMillis);
+    }
+
+    void setDefault(String path, String value) {
+        create(path, value, -wallMillis);
+    }
+
+    /** Gives a value to a path and its ancestors, unless they have one. */
+    private void create(String path, String value, long rank) {
+        if (!tree.isPresent(path)) {
+            create(Tree.parent(path), Document.BRANCH, rank);
+            Slot slot = tree.slot(path);
+            tree.put(path, new Slot(List.of(new Cell(dot, rank, value)), slot.base(), slot.shares()));
+        }
     }
 
     void add(String path, long amount) {
-        createParent(path);
-        adds.merge(path, amount, Long::sum);
+        create(Tree.parent(path), Document.BRANCH, wallMillis);
+        Slot slot = tree.slot(path);
+        Share own = slot.shareOf(dot.actor());
+        List<Share> shares = new ArrayList<>(slot.shares());
+        shares.remove(own);
+        shares.add(
+                own == null
+                        ? new Share(dot.actor(), dot.counter(), dot.counter(), amount)
+                        : new Share(dot.actor(), own.first(), dot.counter(), own.total() + amount));
+        shares.sort(Share.ORDER);
+        tree.put(path, new Slot(slot.cells(), slot.base(), shares));
     }
 
-    /** Also removes the orphans below the path, which would return when it is set again. */
     void remove(String path) {
-        List<String> paths = new ArrayList<>(List.of(path));
-        for (NavigableMap<String, ?> entries : List.of(tree.cells, tree.sums, adds)) {
-            paths.addAll(Tree.below(entries, path).keySet());
+        List.copyOf(tree.below(path).keySet()).forEach(this::removeSlot);
+        if (tree.slots.containsKey(path)) {
+            removeSlot(path);
         }
-        for (String each : paths) {
-            Cell cell = tree.cells.get(each);
-            if (cell != null && cell.value() != null) {
-                write(each, null);
+    }
+
+    /** An actor's own share needs no deduction: nobody else adds to it, or settles it while the actor goes on. */
+    private void removeSlot(String path) {
+        Slot slot = tree.slot(path);
+        long hash = Deduction.hash(path);
+        if (slot.base() != 0) {
+            deduct(new Deduction(Deduction.BASE, hash, 0, 0, dot));
+        }
+        for (Share share : slot.shares()) {
+            if (share.actor() != dot.actor()) {
+                deduct(new Deduction(share.actor(), hash, share.last(), share.total(), dot));
             }
-            tree.sums.computeIfPresent(each, (same, sum) -> sum.removed(dot));
-            adds.remove(each);
+        }
+        tree.put(path, Slot.EMPTY);
+    }
+
+    private void deduct(Deduction deduction) {
+        tree.deductions(deduction.actor(), deduction.path(), 0).clear();
+        tree.deductions.add(deduction);
+    }
+
+    void clear() {
+        if (!tree.slots.isEmpty()) {
+            tree.generation = Math.max(tree.generation + 1, dot.millis());
+            dot = new Dot(dot.actor(), dot.counter(), dot.millis(), tree.generation);
+            remove("");
         }
     }
 
-    private void createParent(String path) {
-        String parent = Tree.parent(path);
-        if (!tree.isPresent(parent)) {
-            set(parent, Document.BRANCH);
+    boolean isChanged() {
+        return !tree.slots.equals(before.slots);
+    }
+
+    /** Adds the update's dot to the context, and drops what only its actor can know to be obsolete. */
+    Dot finish() {
+        tree.context.put(dot.actor(), dot);
+        List<String> zeroSums = tree.zeroSums(dot.actor());
+        zeroSums.removeIf(
+                path -> tree.slot(path).base() != 0 || tree.slot(path).shares().size() > 1);
+        if (zeroSums.size() > ZERO_SUMS_MAX) {
+            zeroSums.forEach(this::removeSlot);
         }
-    }
 
-    private void write(String path, @Nullable String value) {
-        tree.cells.put(path, new Cell(update, value));
-        written.add(path);
-    }
-
-    /** Returns the changed tree. Its new cells win over those that they replace, whatever the clocks say. */
-    Tree finish() {
-        Tag tag = written.stream()
-                .filter(before.cells::containsKey)
-                .map(path -> Objects.requireNonNull(before.cells.get(path)).tag())
-                .max(Tag::compareTo)
-                .map(update::above)
-                .orElse(update);
-        written.forEach(path -> tree.cells.computeIfPresent(path, (same, cell) -> new Cell(tag, cell.value())));
-        adds.forEach((path, amount) ->
-                tree.put(path, tree.sums.getOrDefault(path, Sum.NONE).plus(dot, amount)));
-        return tree;
+        if (!tree.deductions.isEmpty()) {
+            Set<Deduction> needed = new HashSet<>();
+            tree.slots.forEach((path, slot) -> {
+                Share own = slot.shareOf(dot.actor());
+                if (own != null) {
+                    needed.addAll(tree.deductions(own.actor(), Deduction.hash(path), own.first()));
+                }
+            });
+            tree.deductions.removeIf(deduction -> deduction.actor() == dot.actor() && !needed.contains(deduction));
+        }
+        return dot;
     }
 }

@@ -1,37 +1,62 @@
 package io.dynamo.api.document;
 
 import io.dynamo.api.document.Document.Dot;
+import io.dynamo.api.document.Slot.Cell;
+import io.dynamo.api.document.Slot.Share;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of a document: cells and sums by path. A path is visible while all its ancestors have a value; the others
- * are <em>orphans</em>. Changed only while it is built.
- */
+/** The state of a document: a dot store and its causal context (ADR 0045). Changed only while it is built. */
 final class Tree {
     static final int DEPTH_MAX = 64;
     private static final Pattern BAD_ESCAPE = Pattern.compile("~(?![01])");
 
-    /** The tree has seen every change from before this time, so what it lacks of them was removed. */
+    /** The tree has seen every dot from before this time. */
     final long settledMillis;
 
-    final NavigableMap<String, Cell> cells = new TreeMap<>();
-    final NavigableMap<String, Sum> sums = new TreeMap<>();
+    /** The last dot of each actor that is not settled. */
+    final NavigableMap<Long, Dot> context = new TreeMap<>();
 
-    Tree(long settledMillis) {
+    final NavigableMap<String, Slot> slots = new TreeMap<>();
+    final NavigableSet<Deduction> deductions = new TreeSet<>(Deduction.ORDER);
+
+    /** Rises with each delete. */
+    long generation;
+
+    /** A lower bound of the encoded size, in bytes. */
+    long size;
+
+    Tree(long settledMillis, long generation) {
         this.settledMillis = settledMillis;
+        this.generation = generation;
+    }
+
+    Tree copy() {
+        Tree copy = new Tree(settledMillis, generation);
+        copy.context.putAll(context);
+        copy.slots.putAll(slots);
+        copy.deductions.addAll(deductions);
+        copy.size = size;
+        return copy;
     }
 
     static boolean isPath(String text) {
+        int depth = 0;
+        for (int at = text.indexOf('/'); at >= 0; at = text.indexOf('/', at + 1)) {
+            depth++;
+        }
         return text.startsWith("/")
-                && text.chars().filter(c -> c == '/').count() <= DEPTH_MAX
+                && depth <= DEPTH_MAX
                 && (text.indexOf('~') < 0 || !BAD_ESCAPE.matcher(text).find());
     }
 
@@ -39,110 +64,178 @@ final class Tree {
         return path.substring(0, path.lastIndexOf('/'));
     }
 
-    /** Returns a view of the entries below a path. '0' is the character after '/'. */
-    static <T> SortedMap<String, T> below(NavigableMap<String, T> entries, String path) {
-        return entries.subMap(path + '/', path + '0');
+    /** Returns a view of the slots below a path. '0' is the character after '/'. */
+    NavigableMap<String, Slot> below(String path) {
+        return slots.subMap(path + '/', true, path + '0', false);
     }
 
-    /** Returns whether a path is the root, or has a visible value. */
+    Slot slot(String path) {
+        return slots.getOrDefault(path, Slot.EMPTY);
+    }
+
+    /** Sets a slot. An empty one is left out, so that equal states have one form. */
+    void put(String path, Slot slot) {
+        Slot old = slot.isEmpty() ? slots.remove(path) : slots.put(path, slot);
+        size += size(path, slot) - size(path, old);
+    }
+
+    private static int size(String path, @Nullable Slot slot) {
+        return slot == null || slot.isEmpty()
+                ? 0
+                : path.length() + Objects.requireNonNullElse(slot.value(), "").length() + TreeCodec.SLOT_BYTES_MIN;
+    }
+
+    /** Returns whether a path is the root, or has a value. */
     boolean isPresent(String path) {
-        return path.isEmpty() || value(path) != null;
+        return path.isEmpty() || slot(path).value() != null;
     }
 
-    @Nullable
-    String value(String path) {
-        Cell cell = cells.get(path);
-        return cell != null && isPresent(parent(path)) ? cell.value() : null;
+    /** Returns the paths whose parent a concurrent update has removed. */
+    List<String> orphans() {
+        List<String> orphans = new ArrayList<>();
+        String lastPresent = "";
+        for (String path : slots.keySet()) {
+            String parent = parent(path);
+            if (parent.equals(lastPresent) || isPresent(parent)) {
+                lastPresent = parent;
+            } else {
+                orphans.add(path);
+            }
+        }
+        return orphans;
     }
 
     long sum(String path) {
-        return isPresent(parent(path)) ? sums.getOrDefault(path, Sum.NONE).value() : 0;
+        Slot slot = slot(path);
+        return slot.base() + sum(path, slot.shares());
     }
 
-    /** Returns the last part of each visible path directly below this one. */
-    List<String> children(String path) {
-        int start = path.length() + 1;
-        return Stream.concat(below(cells, path).keySet().stream(), below(sums, path).keySet().stream())
-                .filter(child -> child.indexOf('/', start) < 0 && (value(child) != null || sum(child) != 0))
-                .distinct()
-                .map(child -> child.substring(start))
-                .toList();
-    }
-
-    boolean has(Dot dot) {
-        return sums.values().stream().anyMatch(sum -> sum.has(dot));
-    }
-
-    /** Sets a sum; an empty one is left out, so that equal states have one form. */
-    void put(String path, Sum sum) {
-        sums.compute(path, (same, old) -> sum.equals(Sum.NONE) ? null : sum);
-    }
-
-    /** Returns the number of removals and shares that settling at this time would drop. */
-    int entriesBefore(long millis) {
-        int count = 0;
-        for (Cell cell : cells.values()) {
-            count += cell.value() == null && cell.tag().millis() < millis ? 1 : 0;
+    private long sum(String path, List<Share> shares) {
+        long sum = 0;
+        long hash = deductions.isEmpty() ? 0 : Deduction.hash(path);
+        for (Share share : shares) {
+            SortedSet<Deduction> taken = deductions(share.actor(), hash, share.first());
+            sum += share.total() - (taken.isEmpty() ? 0 : taken.last().total());
         }
-        for (Sum sum : sums.values()) {
-            count += sum.entriesBefore(Tag.first(millis));
-        }
-        return count;
+        return sum;
     }
 
-    /** Drops the removed cells, orphans and shares from before a time. */
-    Tree settled(long millis) {
-        if (millis <= settledMillis) {
-            return this;
-        }
-        Tree next = new Tree(millis);
-        Tag time = Tag.first(millis);
-        cells.forEach((path, cell) -> {
-            if (cell.tag().millis() >= millis || value(path) != null) {
-                next.cells.put(path, cell);
+    /** Returns a view of the deductions from an actor's adds at a path, from one of its counters on. */
+    SortedSet<Deduction> deductions(long actor, long path, long counter) {
+        return deductions.subSet(
+                new Deduction(actor, path, counter, 0, Dot.LOWEST),
+                new Deduction(actor, path, Long.MAX_VALUE, 0, Dot.LOWEST));
+    }
+
+    /** Returns the paths that hold nothing but adds which cancel out, among them those of an actor. */
+    List<String> zeroSums(long actor) {
+        List<String> paths = new ArrayList<>();
+        slots.forEach((path, slot) -> {
+            if (slot.value() == null && slot.shareOf(actor) != null && sum(path) == 0) {
+                paths.add(path);
             }
         });
-        sums.forEach((path, sum) -> next.put(path, isPresent(parent(path)) ? sum.settled(time) : sum.since(time)));
-        return next;
+        return paths;
     }
 
-    /** Of the tree that is less settled, only the changes that the other one may not have seen count. */
-    static Tree merge(Tree a, Tree b) {
-        Tree merged = new Tree(Math.max(a.settledMillis, b.settledMillis));
-        Tag time = Tag.first(merged.settledMillis);
-        for (Tree side : List.of(a, b)) {
-            boolean isBehind = side.settledMillis < merged.settledMillis;
-            side.cells.forEach((path, cell) -> {
-                if (!isBehind || cell.tag().millis() >= merged.settledMillis) {
-                    merged.cells.merge(path, cell, Cell::later);
-                }
-            });
-            side.sums.forEach((path, sum) -> merged.put(
-                    path, Sum.merge(merged.sums.getOrDefault(path, Sum.NONE), isBehind ? sum.since(time) : sum)));
+    /** Returns the last part of each path directly below this one that has a value or a sum. */
+    List<String> children(String path) {
+        List<String> names = new ArrayList<>();
+        NavigableMap<String, Slot> below = below(path);
+        Iterator<Map.Entry<String, Slot>> rest = below.entrySet().iterator();
+        while (rest.hasNext()) {
+            Map.Entry<String, Slot> next = rest.next();
+            String child = next.getKey();
+            int end = child.indexOf('/', path.length() + 1);
+            if (end >= 0) {
+                rest = below.tailMap(child.substring(0, end) + '0').entrySet().iterator();
+            } else if (next.getValue().value() != null || sum(child) != 0) {
+                names.add(child.substring(path.length() + 1));
+            }
         }
-        return merged;
+        return names;
+    }
+
+    boolean hasSeen(Dot dot) {
+        return dot.millis() < settledMillis
+                || dot.counter() <= lastDot(dot.actor()).counter();
+    }
+
+    Dot lastDot(long actor) {
+        return context.getOrDefault(actor, Dot.LOWEST);
+    }
+
+    /** Returns whether an actor's last dot is from before a time. That is true of all settled actors. */
+    private boolean hasEnded(long actor, long millis) {
+        return lastDot(actor).millis() < millis;
+    }
+
+    private boolean hasEnded(Deduction deduction, long millis) {
+        return hasEnded(deduction.actor(), millis) && deduction.dot().millis() < millis;
+    }
+
+    /** Returns the number of entries that settling at this time would drop. An actor and its share count as one. */
+    long entriesBefore(long millis) {
+        long actors = context.keySet().stream()
+                .filter(actor -> hasEnded(actor, millis))
+                .count();
+        long shares = 0;
+        for (Slot slot : slots.values()) {
+            for (Share share : slot.shares()) {
+                shares += hasEnded(share.actor(), millis) ? 1 : 0;
+            }
+        }
+        return Math.max(actors, shares)
+                + deductions.stream().filter(each -> hasEnded(each, millis)).count();
+    }
+
+    /** Forgets the actors that ended before a time. Waits while there are orphans, as their actors decide what becomes of them. */
+    Tree settled(long millis) {
+        if (millis <= settledMillis || !orphans().isEmpty()) {
+            return this;
+        }
+        Tree next = new Tree(millis, generation);
+        next.context.putAll(context);
+        next.context.keySet().removeIf(actor -> hasEnded(actor, millis));
+        next.deductions.addAll(deductions);
+        next.deductions.removeIf(deduction -> hasEnded(deduction, millis));
+        slots.forEach((path, slot) -> {
+            List<Share> ended = new ArrayList<>();
+            List<Share> active = new ArrayList<>();
+            slot.shares().forEach(share -> (hasEnded(share.actor(), millis) ? ended : active).add(share));
+            List<Cell> cells = slot.cells();
+            if (cells.size() > 1 && cells.stream().allMatch(cell -> cell.dot().millis() < millis)) {
+                cells = List.of(cells.get(cells.size() - 1));
+            }
+            next.put(path, new Slot(cells, slot.base() + sum(path, ended), active));
+        });
+        return next;
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Tree that
                 && settledMillis == that.settledMillis
-                && cells.equals(that.cells)
-                && sums.equals(that.sums);
+                && generation == that.generation
+                && context.equals(that.context)
+                && slots.equals(that.slots)
+                && List.copyOf(deductions).equals(List.copyOf(that.deductions));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(settledMillis, cells, sums);
+        return Objects.hash(settledMillis, context, slots);
     }
 
     @Override
     public String toString() {
         Map<String, String> shown = new TreeMap<>();
-        cells.keySet().forEach(path -> shown.compute(path, (same, none) -> value(path)));
-        sums.keySet().stream()
-                .filter(path -> sum(path) != 0)
-                .forEach(path -> shown.merge(path, Long.toString(sum(path)), (value, sum) -> value + " + " + sum));
+        slots.forEach((path, slot) -> {
+            shown.compute(path, (same, none) -> slot.value());
+            if (sum(path) != 0) {
+                shown.merge(path, Long.toString(sum(path)), (value, sum) -> value + " + " + sum);
+            }
+        });
         return shown.toString();
     }
 }

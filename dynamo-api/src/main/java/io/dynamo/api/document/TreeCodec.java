@@ -1,75 +1,118 @@
 package io.dynamo.api.document;
 
+import io.dynamo.api.document.Document.Dot;
+import io.dynamo.api.document.Slot.Cell;
+import io.dynamo.api.document.Slot.Share;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /**
- * Encodes a document in format 1. Numbers are zigzag varints, and paths and tags ascend.
+ * Encodes a document in format 2. Numbers are zigzag varints, and all entries ascend.
  *
  * <pre>
- * document = 1 settled count cell* count sum*
- * cell     = text tag (0 | 1 text)
- * sum      = text base count (tag counter)* count (tag counter amount counter amount)*
- * tag      = millis 8-bytes
- * text     = length UTF-8
+ * document  = 0xD0 0x0C 2 settled generation count dot* count slot* count deduction*
+ * dot       = actor counter (millis - settled) (generation - its own)
+ * slot      = text count cell* base count share*
+ * cell      = reference (rank - that of the cell before) text
+ * share     = reference first (counter - last) total     the reference is to its actor's last dot
+ * deduction = actor path counter total reference
+ * reference = index | next-index dot                     the first dots are those of the context
+ * text      = length UTF-8
  * </pre>
+ *
+ * <p>Actors and hashes of paths take 8 bytes.
  */
 final class TreeCodec {
-    private static final int FORMAT = 1;
+    static final int SLOT_BYTES_MIN = 4;
+
+    // No UTF-8 text begins like this.
+    private static final short MAGIC = (short) 0xD00C;
+    private static final int FORMAT = 2;
     // Far enough from the end of a long that no time or counter overflows.
-    private static final long NUMBER_MAX = 1L << 62;
+    private static final long NUMBER_MAX = 1L << 61;
 
+    private final Tree tree;
+    private final Map<Dot, Integer> indexes = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+    private long rank;
 
-    private TreeCodec() {}
+    private TreeCodec(Tree tree) {
+        this.tree = tree;
+    }
+
+    static boolean hasMagic(byte[] bytes) {
+        return bytes.length > Short.BYTES && ByteBuffer.wrap(bytes).getShort() == MAGIC;
+    }
 
     static byte[] encode(Tree tree) {
-        TreeCodec codec = new TreeCodec();
-        codec.write(tree);
-        return codec.out.toByteArray();
+        return new TreeCodec(tree).bytes();
     }
 
-    private void write(Tree tree) {
-        out.write(FORMAT);
+    private byte[] bytes() {
+        out.writeBytes(new byte[] {MAGIC >> Byte.SIZE, (byte) MAGIC, FORMAT});
         write(tree.settledMillis);
-        write(tree.cells.size());
-        tree.cells.forEach((path, cell) -> {
-            write(path);
-            write(cell.tag());
-            out.write(cell.value() == null ? 0 : 1);
-            if (cell.value() != null) {
-                write(cell.value());
-            }
-        });
-        write(tree.sums.size());
-        tree.sums.forEach((path, sum) -> {
-            write(path);
-            write(sum.base());
-            write(sum.removals().size());
-            sum.removals().forEach((actor, counter) -> {
-                write(actor);
-                write(counter);
-            });
-            write(sum.shares().size());
-            sum.shares().forEach((actor, share) -> {
-                write(actor);
-                write(share.added());
-                write(share.removed());
-            });
-        });
+        write(tree.generation);
+        write(tree.context.size());
+        tree.context.values().forEach(this::write);
+        write(tree.slots.size());
+        tree.slots.forEach(this::write);
+        write(tree.deductions.size());
+        for (Deduction deduction : tree.deductions) {
+            writeFixed(deduction.actor());
+            writeFixed(deduction.path());
+            write(deduction.counter());
+            write(deduction.total());
+            refer(deduction.dot());
+        }
+        return out.toByteArray();
     }
 
-    private void write(Sum.Total total) {
-        write(total.counter());
-        write(total.amount());
+    private void write(String path, Slot slot) {
+        write(path);
+        write(slot.cells().size());
+        for (Cell cell : slot.cells()) {
+            refer(cell.dot());
+            write(cell.rank() - rank);
+            rank = cell.rank();
+            write(cell.value());
+        }
+        write(slot.base());
+        write(slot.shares().size());
+        for (Share share : slot.shares()) {
+            Dot last = tree.lastDot(share.actor());
+            refer(last);
+            write(share.first());
+            write(last.counter() - share.last());
+            write(share.total());
+        }
     }
 
-    private void write(Tag tag) {
-        write(tag.millis());
-        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(tag.random()).array());
+    private void refer(Dot dot) {
+        int index = indexes.getOrDefault(dot, indexes.size());
+        write(index);
+        if (index == indexes.size()) {
+            write(dot);
+        }
+    }
+
+    private void write(Dot dot) {
+        indexes.put(dot, indexes.size());
+        writeFixed(dot.actor());
+        write(dot.counter());
+        write(dot.millis() - tree.settledMillis);
+        write(tree.generation - dot.generation());
+    }
+
+    private void writeFixed(long number) {
+        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
 
     private void write(String text) {
@@ -87,43 +130,83 @@ final class TreeCodec {
     }
 
     static Tree decode(byte[] bytes) {
-        if (bytes.length == 0 || bytes[0] != FORMAT) {
+        if (!hasMagic(bytes) || bytes[Short.BYTES] != FORMAT) {
             throw new IllegalArgumentException("not a document: its format is "
-                    + (bytes.length == 0 ? "missing" : bytes[0]) + "; this version reads " + FORMAT);
+                    + (hasMagic(bytes) ? bytes[Short.BYTES] : "missing") + "; this version reads " + FORMAT);
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
         try {
-            Tree tree = new Tree(natural(in));
-            for (long left = natural(in); left > 0; left--) {
-                tree.cells.put(path(in), new Cell(tag(in), in.get() == 0 ? null : text(in)));
-            }
-            for (long left = natural(in); left > 0; left--) {
-                tree.put(path(in), sum(in));
-            }
-            require(!in.hasRemaining(), in, "bytes are left over");
-            return tree;
+            return new Decoder(ByteBuffer.wrap(bytes).position(Short.BYTES + 1)).tree();
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("malformed document: it is cut short", e);
         }
     }
 
-    private static Sum sum(ByteBuffer in) {
-        Sum sum = new Sum(number(in), new TreeMap<>(), new TreeMap<>());
-        for (long left = natural(in); left > 0; left--) {
-            sum.removals().put(tag(in), natural(in));
-        }
-        for (long left = natural(in); left > 0; left--) {
-            sum.shares().put(tag(in), new Sum.Share(total(in), total(in)));
-        }
-        return sum;
-    }
+    private static final class Decoder {
+        private final ByteBuffer in;
+        private final Tree tree;
+        private final List<Dot> dots = new ArrayList<>();
+        private long rank;
 
-    private static Sum.Total total(ByteBuffer in) {
-        return new Sum.Total(natural(in), number(in));
-    }
+        Decoder(ByteBuffer in) {
+            this.in = in;
+            this.tree = new Tree(natural(in), natural(in));
+        }
 
-    private static Tag tag(ByteBuffer in) {
-        return new Tag(natural(in), in.getLong());
+        Tree tree() {
+            for (Dot dot : list(this::dot, Comparator.comparingLong(Dot::actor))) {
+                require(dot.millis() >= tree.settledMillis, in, "the context has a settled actor");
+                tree.context.put(dot.actor(), dot);
+            }
+            for (long left = natural(in); left > 0; left--) {
+                tree.put(path(in), new Slot(list(this::cell, Cell.ORDER), number(in), list(this::share, Share.ORDER)));
+            }
+            tree.deductions.addAll(list(
+                    () -> new Deduction(in.getLong(), in.getLong(), natural(in), number(in), reference()),
+                    Deduction.ORDER));
+            require(!in.hasRemaining(), in, "bytes are left over");
+            return tree;
+        }
+
+        private <T> List<T> list(Supplier<T> next, Comparator<T> order) {
+            long count = natural(in);
+            if (count <= 1) {
+                return count == 0 ? List.of() : List.of(next.get());
+            }
+            List<T> all = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                all.add(next.get());
+                require(i == 0 || order.compare(all.get(i - 1), all.get(i)) < 0, in, "entries are out of order");
+            }
+            return all;
+        }
+
+        private Cell cell() {
+            Dot dot = reference();
+            rank += number(in);
+            return new Cell(dot, rank, text(in));
+        }
+
+        private Share share() {
+            Dot last = reference();
+            require(last == tree.lastDot(last.actor()), in, "the actor of a share is not in the context");
+            Share share = new Share(last.actor(), natural(in), last.counter() - natural(in), number(in));
+            require(share.first() <= share.last(), in, "a share ends before it begins");
+            return share;
+        }
+
+        private Dot reference() {
+            long index = natural(in);
+            require(index <= dots.size(), in, "a dot is unknown");
+            return index == dots.size() ? dot() : dots.get((int) index);
+        }
+
+        private Dot dot() {
+            Dot dot =
+                    new Dot(in.getLong(), natural(in), tree.settledMillis + number(in), tree.generation - natural(in));
+            require(dot.generation() >= 0, in, "a generation is out of range");
+            dots.add(dot);
+            return dot;
+        }
     }
 
     private static String path(ByteBuffer in) {

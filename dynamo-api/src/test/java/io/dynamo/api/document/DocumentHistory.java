@@ -22,11 +22,20 @@ final class DocumentHistory {
     enum Kind {
         SET,
         ADD,
-        REMOVE
+        REMOVE,
+        DELETE
     }
 
-    /** The amount of an add is a bit of its own. That of the removal of an item has the bits that its read showed. */
-    record Change(Kind kind, String path, long amount, long millis) {}
+    /**
+     * One update. The amount of an add is a bit of its own. That of a removal has the bits of the items that its read showed.
+     *
+     * @param sinceMillis a complete read beyond this time must include the update
+     */
+    record Change(Kind kind, String path, long amount, long wallMillis, long sinceMillis, BitSet seen) {
+        boolean replaces(String other) {
+            return kind == Kind.DELETE || kind != Kind.ADD && path.equals(other);
+        }
+    }
 
     record State(Document document, BitSet known) {
         State merge(State other) {
@@ -40,12 +49,18 @@ final class DocumentHistory {
     private final List<State> states = new ArrayList<>(List.of(new State(Document.EMPTY, new BitSet())));
     private final Document.@Nullable Dot[] dots = new Document.Dot[WRITERS];
     private final RandomGenerator random;
-    private long now = 10 * MARGIN_MILLIS;
+    private long now = 1_000 * MARGIN_MILLIS;
+    private long floorMillis;
 
     DocumentHistory(long seed, int updates) {
         random = new SplittableRandom(seed);
+        // In every other history a member is down, and the floor stands still.
+        boolean settles = seed % 2 == 0;
         for (int i = 0; i < updates; i++) {
             now += 1 + random.nextInt(random.nextInt(4) == 0 ? 100_000 : 5_000);
+            if (settles && random.nextBoolean()) {
+                floorMillis = now - MARGIN_MILLIS;
+            }
             states.add(update(read()));
         }
     }
@@ -72,33 +87,35 @@ final class DocumentHistory {
     private State complete() {
         State read = states.get(0);
         for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i).millis() < now - MARGIN_MILLIS || random.nextBoolean()) {
+            if (changes.get(i).sinceMillis() < floorMillis || random.nextBoolean()) {
                 read = read.merge(states.get(i + 1));
             }
         }
-        return new State(read.document.settle(now - MARGIN_MILLIS), read.known);
+        return new State(read.document.settle(floorMillis), read.known);
     }
 
     private State update(State read) {
         long bit = 1L << changes.size();
-        String field = pick(FIELDS);
-        String item = pick(ITEMS);
-        Change change = switch (random.nextInt(8)) {
-            case 0, 1 -> new Change(Kind.SET, field, bit, now);
-            case 2 -> new Change(read.document.get(field).isPresent() ? Kind.REMOVE : Kind.SET, field, bit, now);
-            case 3 -> new Change(Kind.REMOVE, item, read.document.sum(item), now);
-            case 4 -> new Change(Kind.values()[random.nextInt(3)], pick(NESTED), -bit, now);
-            default -> new Change(Kind.ADD, item, bit, now);
+        String path = pick(List.of(FIELDS, ITEMS, ITEMS, NESTED).get(random.nextInt(4)));
+        boolean adds = ITEMS.contains(path) || NESTED.contains(path) && random.nextBoolean();
+        Kind kind = switch (random.nextInt(24)) {
+            case 0 -> Kind.DELETE;
+            case 1, 2, 3, 4, 5, 6 -> Kind.REMOVE;
+            default -> adds ? Kind.ADD : Kind.SET;
         };
-        Document liked = read.document.add("/likes", -bit);
-        Document pending = switch (change.kind) {
-            case SET -> liked.set(change.path, Long.toString(bit));
-            case ADD -> liked.add(change.path, change.amount);
-            case REMOVE -> liked.remove(change.path);
+        Document pending = switch (kind) {
+            case SET -> read.document.set(path, Long.toString(bit));
+            case ADD -> read.document.add(path, bit);
+            case REMOVE -> read.document.remove(path);
+            case DELETE -> read.document.clear();
         };
+        long shown = ITEMS.stream().mapToLong(read.document::sum).sum();
 
         int writer = random.nextInt(WRITERS);
-        Document.Stamped stamped = pending.stamp(new WriteId(now, random.nextLong()), dots[writer]);
+        long wallMillis = random.nextInt(8) == 0 ? now + random.nextInt(-3_600_000, 300_000) : now;
+        Document.Stamped stamped = pending.stamp(new WriteId(wallMillis, random.nextLong()), floorMillis, dots[writer]);
+        long amount = kind == Kind.ADD || kind == Kind.SET ? bit : shown;
+        Change change = new Change(kind, path, amount, wallMillis, stamped.sinceMillis(), read.known);
         dots[writer] = stamped.dot();
         BitSet known = (BitSet) read.known.clone();
         known.set(changes.size());

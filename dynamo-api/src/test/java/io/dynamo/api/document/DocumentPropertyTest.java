@@ -6,8 +6,11 @@ import io.dynamo.api.ReconcilerLaws;
 import io.dynamo.api.document.DocumentHistory.Change;
 import io.dynamo.api.document.DocumentHistory.Kind;
 import io.dynamo.api.document.DocumentHistory.State;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 final class DocumentPropertyTest {
@@ -28,49 +31,68 @@ final class DocumentPropertyTest {
         for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
             DocumentHistory history = new DocumentHistory(seed, UPDATES);
             for (State state : List.of(history.any(), history.any().merge(history.any()), history.all())) {
-                List<Change> known =
-                        state.known().stream().mapToObj(history.changes::get).toList();
-                long likes = state.known().stream()
-                        .mapToLong(number -> -(1L << number))
-                        .sum();
-
-                assertThat(state.document().sum("/likes")).as("seed %d", seed).isEqualTo(likes);
+                assertThat(state.document().size()).isLessThan(Document.CODEC.encode(state.document()).length);
                 for (String field : DocumentHistory.FIELDS) {
-                    assertThat(state.document().get(field)).as("seed %d", seed).isEqualTo(lastValue(known, field));
+                    checkField(seed, history, state, field);
                 }
                 for (String item : DocumentHistory.ITEMS) {
-                    checkItem(
-                            seed,
-                            state.document().sum(item),
-                            known.stream()
-                                    .filter(change -> change.path().equals(item))
-                                    .toList());
+                    checkItem(seed, history, state, item);
                 }
             }
         }
     }
 
-    private static Optional<String> lastValue(List<Change> known, String field) {
-        return known.stream()
-                .filter(change -> change.path().equals(field))
-                .reduce((earlier, later) -> later)
-                .filter(last -> last.kind() == Kind.SET)
-                .map(last -> Long.toString(last.amount()));
+    private static List<Change> known(DocumentHistory history, State state, Predicate<Change> wanted) {
+        return state.known().stream()
+                .mapToObj(history.changes::get)
+                .filter(wanted)
+                .toList();
     }
 
-    /** An add is gone if a removal has seen it, and stays unless a removal came later. */
-    private static void checkItem(long seed, long sum, List<Change> changes) {
+    private static boolean hasSeen(Change later, Change earlier) {
+        return later.seen().get(Long.numberOfTrailingZeros(earlier.amount()));
+    }
+
+    /** A removal may also take a change that it has missed, but only one that was settled without the removal. */
+    private static boolean mayBeTaken(Change change, List<Change> removals, State state) {
+        return change.sinceMillis() < state.document().settledMillis()
+                && removals.stream()
+                        .anyMatch(removal -> removal.sinceMillis() > change.sinceMillis() && !hasSeen(removal, change));
+    }
+
+    /** A field shows the latest of the values that no other change has seen. */
+    private static void checkField(long seed, DocumentHistory history, State state, String field) {
+        List<Change> changes = known(history, state, change -> change.replaces(field));
+        List<Optional<String>> allowed = new ArrayList<>(List.of(Optional.empty()));
+        changes.stream()
+                .filter(set -> set.kind() == Kind.SET && changes.stream().noneMatch(other -> hasSeen(other, set)))
+                .sorted(Comparator.comparingLong(Change::wallMillis))
+                .forEach(set -> {
+                    boolean hasLost = changes.stream()
+                            .anyMatch(other -> other.kind() == Kind.SET && other.wallMillis() > set.wallMillis());
+                    if (!hasLost || !mayBeTaken(set, changes, state)) {
+                        allowed.clear();
+                    }
+                    allowed.add(Optional.of(Long.toString(set.amount())));
+                });
+        assertThat(state.document().get(field)).as("seed %d", seed).isIn(allowed);
+    }
+
+    /** An add is gone if a removal has seen it. Otherwise it counts once. */
+    private static void checkItem(long seed, DocumentHistory history, State state, String item) {
         long must = 0;
         long may = 0;
-        List<Change> removals =
-                changes.stream().filter(change -> change.kind() == Kind.REMOVE).toList();
-        for (Change add : changes) {
-            if (add.kind() == Kind.ADD
-                    && removals.stream().noneMatch(removal -> (removal.amount() & add.amount()) != 0)) {
+        List<Change> removals = known(history, state, change -> change.replaces(item));
+        for (Change add : known(
+                history,
+                state,
+                change -> change.kind() == Kind.ADD && change.path().equals(item))) {
+            if (removals.stream().noneMatch(removal -> (removal.amount() & add.amount()) != 0)) {
                 may |= add.amount();
-                must |= removals.stream().allMatch(removal -> removal.millis() <= add.millis()) ? add.amount() : 0;
+                must |= mayBeTaken(add, removals, state) ? 0 : add.amount();
             }
         }
+        long sum = state.document().sum(item);
         assertThat(sum & ~may).as("seed %d: removed adds that count", seed).isZero();
         assertThat(must & ~sum).as("seed %d: lost adds", seed).isZero();
     }

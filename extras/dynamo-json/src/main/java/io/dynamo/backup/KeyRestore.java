@@ -112,10 +112,7 @@ final class KeyRestore {
                 ? null
                 : DocumentRestore.merge(wanted.values()).orElse(null);
         Document current = saved == null ? null : DocumentRestore.merge(found).orElse(null);
-        // A few bytes of any kind may decode as a document without paths.
-        if (saved != null
-                && current != null
-                && !(saved.children("").isEmpty() && current.children("").isEmpty())) {
+        if (saved != null && current != null) {
             change = new DocumentRestore();
             foundBytes = SavedKey.bytes(found);
             if (!change.change(current, saved).hasPendingChanges()

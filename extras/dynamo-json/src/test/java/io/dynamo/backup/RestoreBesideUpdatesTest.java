@@ -93,17 +93,13 @@ class RestoreBesideUpdatesTest {
     @Test
     void whatNoChangeOfFieldsCanRepair_isRestoredToo() throws IOException {
         Store<byte[]> raw = store(node, "lists");
-        List.of("full", "garbled", "expiring").forEach(key -> set(key, "/a", "x".repeat(600)));
-        // These little-endian numbers happen to be documents without paths.
-        raw.put("number", new byte[] {1, 0, 0, 0});
+        List.of("garbled", "expiring").forEach(key -> set(key, "/a", "x".repeat(600)));
         Map<String, Set<String>> saved = Contents.of(node, "lists");
         Backup.of(node).writeTo(file);
-        documents().update("full", old -> old.map(found -> found.remove("/a").set("/" + "b".repeat(600), "1")));
         documents().update("expiring", old -> old, Option.expiresAt(Instant.parse("2999-01-01T00:00:00Z")));
         raw.put("garbled", bytes("?"));
-        raw.put("number", new byte[] {1, 2, 0, 0});
 
-        assertThat(restore.into(node).keys()).isEqualTo(Map.of(REPLACED, 4L));
+        assertThat(restore.into(node).keys()).isEqualTo(Map.of(REPLACED, 2L));
         assertThat(Contents.of(node, "lists")).isEqualTo(saved);
     }
 

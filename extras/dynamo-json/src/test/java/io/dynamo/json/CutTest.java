@@ -62,14 +62,14 @@ class CutTest {
     }
 
     @Test
-    void sameFieldOrElement_theLaterChangeWins() {
+    void sameField_theLaterChangeWins_andAnAddWinsOverARemoval() {
         start(UnaryOperator.identity());
 
         update("b", p -> new Player("first", 0, Set.of("gold"), Map.of(), Map.of()));
         update("a", p -> new Player("second", 0, Set.of("gold"), Map.of(), Map.of()));
         update("b", inPlace(p -> p.badges().clear()));
 
-        assertThat(merged(Player.NEW)).isEqualTo(Player.NEW.named("second"));
+        assertThat(merged(Player.NEW)).isEqualTo(new Player("second", 0, Set.of("gold"), Map.of(), Map.of()));
     }
 
     @Test

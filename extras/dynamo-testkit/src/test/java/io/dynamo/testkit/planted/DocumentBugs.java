@@ -14,7 +14,8 @@ final class DocumentBugs {
     }
 
     static final List<PlantedBug> ALL = List.of(
-            named("a writer keeps its actor after a stale read").in("Document", " && stored.has(previous)", ""),
+            named("a writer keeps its actor after a stale read")
+                    .in("Document", " && previous.equals(stored.lastDot(previous.actor))", ""),
             named("a complete read ignores hints")
                     .in("CompleteReadRequest", "askedNext : asked)", "askedNext : new ArrayList<Peer>())")
                     .failsTest("SettlingTest", "addInAHintOnly_survivesSettling"),

@@ -57,7 +57,7 @@ class SettlingTest {
         return old -> Optional.of(old.orElse(Document.EMPTY).add("/n", amount));
     }
 
-    /** Leaves enough removed paths for a later update to settle. */
+    /** Leaves enough writers for a later update to settle. */
     private static void litter(TestCluster cluster, String node) {
         documents(cluster, node)
                 .update(
@@ -65,7 +65,10 @@ class SettlingTest {
                         old -> {
                             Document document = old.orElse(Document.EMPTY);
                             for (int i = 0; i < 20; i++) {
-                                document = document.set("/" + i, "0").remove("/" + i);
+                                document = document.set("/x", "0")
+                                        .remove("/x")
+                                        .stamp(new WriteId(
+                                                cluster.core(node).runtime().wallMillis(), i));
                             }
                             return Optional.of(document);
                         },
