@@ -57,7 +57,8 @@ public interface Store<V> {
      * <p>The value keeps its time of expiry unless an option sets another; merged siblings keep the latest. Nothing is
      * written if the function changes nothing, there are no siblings, and the replicas that answered agree.
      *
-     * <p>After {@link Outcome#UNKNOWN}, call it again with {@link Option#retryOf}. That sends the first write once more,
+     * <p>A write whose outcome is {@link Outcome#UNKNOWN} is repeated until the timeout ends. If the update still fails
+     * with that outcome, call it again with {@link Option#retryOf}. That sends the first write once more,
      * without running the function, so the change counts once. Through another node or client, or after {@code
      * write-id.retention}, the retry changes nothing and throws {@link WriteIdException}.
      *

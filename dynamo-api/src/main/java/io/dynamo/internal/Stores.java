@@ -32,6 +32,7 @@ public final class Stores {
     final OperationLimit limit;
     final WriteWindow window;
     final FailedUpdates failedUpdates = new FailedUpdates();
+    volatile boolean isClosed;
 
     private final LongSupplier clusterMillis;
     private final BiFunction<String, StoreMode, ByteStore> byName;
@@ -98,6 +99,11 @@ public final class Stores {
         return served.computeIfAbsent(
                         name, same -> new TypedStore<>(this, bytes.get(), name, Document.CODEC, Document.RECONCILER))
                 .async();
+    }
+
+    /** Notes that the node or client is closed, so that updates stop repeating their writes. */
+    public void close() {
+        isClosed = true;
     }
 
     /** Throws if a store cannot have this name. */

@@ -19,16 +19,20 @@ import io.dynamo.spi.RequestOptions.Verb;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a key, changes its merged value, and writes it, so that the change counts once; see the package. */
 final class Update<V> extends QueuedOperation<Optional<V>> {
     private static final int TRIES_MAX = 3;
+    private static final long PAUSE_NANOS_FIRST = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final TypedStore<V> typed;
     private final UnaryOperator<Optional<V>> change;
     private int tries;
+    private long pauseNanos = PAUSE_NANOS_FIRST;
     /** The last write that was sent. */
     private @Nullable Write write;
 
@@ -124,21 +128,45 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         long leftNanos = timeForRequest();
         write = next;
         return send(next, leftNanos, result -> new Step.Done<>(changed), failure -> {
-            if (unconfirmed == null) {
-                write = null;
+            if (unconfirmed != null) {
+                return repeat(next, changed, failure);
             }
+            write = null;
             if (!isWorthAnotherTry(failure)) {
                 throw failure;
             }
-            return unconfirmed == null ? read() : write(next.again(), changed);
+            return read();
+        });
+    }
+
+    /** Sends a write with an unknown outcome again, after pauses that double, until the timeout ends (ADR 0008). */
+    private Step<Optional<V>> repeat(Write sent, Optional<V> changed, DynamoException failure) {
+        long spareNanos = leftNanos() - timeoutNanos / 16;
+        if (!mayPass(failure) || spareNanos <= 0) {
+            throw failure;
+        }
+        if (failure instanceof OverloadedException || failure.getCause() instanceof OverloadedException) {
+            pauseNanos = Math.max(pauseNanos, OperationLimit.RETRY_AFTER.toNanos());
+        }
+        // Writes that have failed together must not return together.
+        long delayNanos = pauseNanos + Math.floorMod(sent.id().random(), pauseNanos);
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        return Step.await(stores.runtime.delay(Math.min(delayNanos, spareNanos)), over -> {
+            if (!hasTime()) {
+                throw failure;
+            }
+            return write(sent.again(), changed);
         });
     }
 
     private boolean isWorthAnotherTry(DynamoException failure) {
-        boolean mayPass = failure instanceof QuorumException
+        return mayPass(failure) && ++tries < TRIES_MAX && hasTime();
+    }
+
+    private boolean mayPass(DynamoException failure) {
+        return failure instanceof QuorumException
                 || failure instanceof OverloadedException
-                || failure instanceof UnavailableException;
-        return mayPass && ++tries < TRIES_MAX && hasTime();
+                || failure instanceof UnavailableException && !stores.isClosed;
     }
 
     @Override

@@ -14,7 +14,7 @@
  *   READING ---- get, apply the change to the merged value -----> WRITING
  *     \--------- nothing to change or to merge ----------------> DONE
  *   WRITING ---- put succeeds ----------------------------------> DONE
- *     +-> WRITING: outcome UNKNOWN: send the same write again
+ *     +-> WRITING: outcome UNKNOWN: send the same write again after a pause, until the timeout ends
  *     +-> READING: NOT_APPLIED, too few replicas or overload: start again; three tries in all
  * }</pre>
  */

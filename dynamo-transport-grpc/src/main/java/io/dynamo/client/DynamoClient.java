@@ -126,6 +126,7 @@ public final class DynamoClient implements Dynamo {
      */
     @Override
     public void close() {
+        stores.close();
         connection.close();
     }
 }

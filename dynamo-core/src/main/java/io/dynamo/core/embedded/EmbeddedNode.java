@@ -224,6 +224,7 @@ public final class EmbeddedNode implements DynamoNode {
         if (!isClosed.compareAndSet(false, true)) {
             return false;
         }
+        stores.close();
         try {
             core.runtime().await(core.drain(limitNanos), CallerTimeout.beyond(limitNanos));
         } catch (InterruptedException e) {

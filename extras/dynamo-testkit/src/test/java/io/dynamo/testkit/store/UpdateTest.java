@@ -137,6 +137,52 @@ class UpdateTest {
         }
     }
 
+    @Test
+    void update_unknownForMostOfItsTimeout_succeedsAndCountsOnce() {
+        for (boolean async : new boolean[] {false, true}) {
+            try (TestCluster cluster = TestCluster.of(3, "request.timeout", "2s")) {
+                long healed = cluster.time.nowNanos() + Duration.ofMillis(1_800).toNanos();
+                cluster.network.refuse(
+                        message -> message.is(PutReplicaRequest.class) && cluster.time.nowNanos() < healed);
+
+                update(cluster, async, "k", add("pen"));
+
+                assertThat(carts(cluster, "b").get("k").value().orElseThrow().items())
+                        .containsEntry("pen", 1);
+            }
+        }
+    }
+
+    @Test
+    void update_whoseWritesFailAtOnce_pausesBetweenThem_andReportsTheLastFailure() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "2s")) {
+            cluster.network.refuse(message -> message.is(PutReplicaRequest.class));
+            long from = cluster.time.nowNanos();
+
+            assertThatThrownBy(() -> update(cluster, false, "k", add("pen")))
+                    .isInstanceOf(QuorumException.class)
+                    .hasMessageContaining("may have been applied");
+
+            assertThat(Duration.ofNanos(cluster.time.nowNanos() - from))
+                    .isBetween(Duration.ofMillis(1_800), Duration.ofSeconds(2));
+            assertThat(cluster.node("a").figures().failures()).isBetween(5L, 10L);
+        }
+    }
+
+    @Test
+    void update_whoseNodeIsClosed_stopsRepeatingItsWrite() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Store<AddWinsCart> carts = carts(cluster, "a");
+            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            Option retry = retryOfFailed(cluster);
+            cluster.node("a").close();
+            long from = cluster.time.nowNanos();
+
+            assertThatThrownBy(() -> carts.update("k", add("pen"), retry)).hasMessageContaining("is closed");
+            assertThat(cluster.time.nowNanos()).isEqualTo(from);
+        }
+    }
+
     /** The next write reaches neither other replica, so it fails at once, stored on its coordinator alone. */
     private static void refuseNextWrite(TestCluster cluster) {
         AtomicInteger refused = new AtomicInteger();
