@@ -38,6 +38,9 @@ public interface ClientService {
     /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
     StoreMode mode(String store);
 
+    /** {@return the setting {@code limits.value}} */
+    int valueBytesMax();
+
     /** Counts a call that the transport has refused because the node is overloaded. */
     void countShed();
 

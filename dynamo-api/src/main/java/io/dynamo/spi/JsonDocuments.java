@@ -14,15 +14,34 @@ public interface JsonDocuments {
     /** {@return the document as a JSON object} */
     String show(Document document);
 
-    /** Replaces what is at a path. The members of an object merge one by one; an array is one value. */
-    Document set(Document document, String path, String json);
+    /**
+     * Begins to change a document. All changes together cost in proportion to their size and that of the document.
+     *
+     * @param valueBytesMax {@code limits.value}, which also bounds the paths and values that the changes write
+     */
+    Patch patch(Document document, int valueBytesMax);
 
-    /** Adds an element to the set at a path, which is created if it is missing. */
-    Document addElement(Document document, String path, String json);
+    /** Collects the changes of one request. Thread: one at a time. */
+    interface Patch {
+        /** Replaces what is at a path. The members of an object merge one by one; an array is one value. */
+        void set(String path, String json);
 
-    /** Removes an element from the set at a path, if it is there. */
-    Document removeElement(Document document, String path, String json);
+        /** Removes what is at a path. */
+        void remove(String path);
 
-    /** Adds to the whole number at a path, which is 0 if it is missing. */
-    Document increment(Document document, String path, long amount);
+        /** Adds an element to the set at a path, which is created if it is missing. */
+        void addElement(String path, String json);
+
+        /** Removes an element from the set at a path, if it is there. */
+        void removeElement(String path, String json);
+
+        /** Adds to the whole number at a path, which is 0 if it is missing. */
+        void increment(String path, long amount);
+
+        /** {@return the changed document} */
+        Document document();
+
+        /** {@return the changed document as a JSON object} Throws if that is too long for a client. */
+        String show();
+    }
 }

@@ -49,6 +49,11 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
+    public int valueBytesMax() {
+        return core.settings().limits().valueBytesMax();
+    }
+
+    @Override
     public void countShed() {
         core.limit().countShed();
     }

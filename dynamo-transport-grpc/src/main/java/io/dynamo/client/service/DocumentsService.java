@@ -18,9 +18,11 @@ import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.JsonDocuments;
+import io.dynamo.spi.JsonDocuments.Patch;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Arrays;
@@ -28,18 +30,31 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
-/** Implements the gRPC service {@code dynamo.v1.Documents}. Thread: called on event loops; never blocks. */
+/** Implements the gRPC service {@code dynamo.v1.Documents}. Thread: called on event loops, which neither parse nor render JSON. */
 final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
-    /** A change may read the document, which replays the changes before it. */
     private static final int CHANGES_MAX = 100;
+    private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final RemoteServices services;
     private final JsonDocuments json;
+    // Few threads, as each holds a decoded document. The admission bounds the queue; idle threads end.
+    private final ThreadPoolExecutor rendering = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("dynamo-json", true));
 
     DocumentsService(RemoteServices services, JsonDocuments json) {
         this.services = services;
         this.json = json;
+        rendering.allowCoreThreadTimeOut(true);
     }
 
     /** Returns the service, or one that names the missing module. */
@@ -57,7 +72,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
             ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
             return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
-                    .thenApply(this::merged);
+                    .thenApplyAsync(this::merged, rendering);
         });
     }
 
@@ -84,12 +99,18 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                     .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
             Option[] options = Arrays.copyOf(given, given.length + 1);
             options[given.length] = Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)));
+            PatchResponse.Builder response = PatchResponse.newBuilder();
+            UnaryOperator<Optional<Document>> apply = old -> {
+                Patch patch = json.patch(old.orElse(Document.EMPTY), node.valueBytesMax());
+                request.getChangesList().forEach(change -> apply(patch, change));
+                // Before the write, so that nothing is stored that cannot be shown.
+                response.setJson(patch.show());
+                return Optional.of(patch.document());
+            };
             return node.documents(request.getStore())
-                    .update(request.getKey(), old -> Optional.of(apply(old.orElse(Document.EMPTY), request)), options)
+                    .update(request.getKey(), apply, options)
                     .exceptionallyCompose(DocumentsService::restated)
-                    .thenApply(changed -> PatchResponse.newBuilder()
-                            .setJson(json.show(changed.orElseThrow()))
-                            .build());
+                    .thenApply(changed -> response.build());
         });
     }
 
@@ -100,22 +121,22 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                 cause instanceof ValueException ? Objects.requireNonNull(cause.getCause()) : cause);
     }
 
-    private Document apply(Document stored, PatchRequest request) {
-        Document document = stored;
-        for (DocumentChange change : request.getChangesList()) {
-            String path = change.getPath();
-            document = switch (change.getChangeCase()) {
-                case SET -> json.set(document, path, change.getSet());
-                case REMOVE -> change.getRemove() ? document.remove(path) : document;
-                case ADD_ELEMENT -> json.addElement(document, path, change.getAddElement());
-                case REMOVE_ELEMENT -> json.removeElement(document, path, change.getRemoveElement());
-                case INCREMENT -> json.increment(document, path, change.getIncrement());
-                case CHANGE_NOT_SET ->
-                    throw new IllegalArgumentException("the change of " + path
-                            + " is empty; allowed: set, remove, add_element, remove_element or increment");
-            };
+    private static void apply(Patch patch, DocumentChange change) {
+        String path = change.getPath();
+        switch (change.getChangeCase()) {
+            case SET -> patch.set(path, change.getSet());
+            case REMOVE -> {
+                if (change.getRemove()) {
+                    patch.remove(path);
+                }
+            }
+            case ADD_ELEMENT -> patch.addElement(path, change.getAddElement());
+            case REMOVE_ELEMENT -> patch.removeElement(path, change.getRemoveElement());
+            case INCREMENT -> patch.increment(path, change.getIncrement());
+            case CHANGE_NOT_SET ->
+                throw new IllegalArgumentException("the change of " + path
+                        + " is empty; allowed: set, remove, add_element, remove_element or increment");
         }
-        return document;
     }
 
     private static final class WithoutJson extends DocumentsGrpc.DocumentsImplBase {

@@ -4,6 +4,9 @@ import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.sun.management.ThreadMXBean;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -26,14 +29,21 @@ import io.dynamo.testkit.FreePorts;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -169,6 +179,8 @@ class DocumentsServiceIT {
                 Arguments.of(at("/name").setSet(""), "no JSON"),
                 Arguments.of(at("/name").setSet("1 2"), "no JSON"),
                 Arguments.of(at("/name").setSet("[".repeat(450) + "]".repeat(450)), "nesting depth"),
+                Arguments.of(at("/name").setSet("1e9999999999"), "/name"),
+                Arguments.of(at("/" + "\1".repeat(800_000)).setSet("1"), "limits.value"),
                 Arguments.of(at("/name/first").setSet("1"), "needs an object, but /name = \"ann\""),
                 Arguments.of(at("/name").setIncrement(1), "needs a whole number"),
                 Arguments.of(at("/list").setAddElement("2"), "needs a set, but /list = [1]"),
@@ -176,7 +188,7 @@ class DocumentsServiceIT {
                 Arguments.of(at("/coins").setIncrement(Long.MAX_VALUE), "allowed: -9007199254740991 to"));
     }
 
-    @ParameterizedTest
+    @ParameterizedTest(name = "{1}")
     @MethodSource("wrongChanges")
     void patch_withAWrongChange_isRefusedWhole(DocumentChange.Builder wrong, String message) {
         String before = patch(
@@ -226,6 +238,216 @@ class DocumentsServiceIT {
                         .get("k")
                         .value())
                 .isPresent();
+    }
+
+    @Test
+    void elements_addedAndRemovedInOnePatch_followItsOrder() {
+        assertThat(patch(
+                        "sets",
+                        "order",
+                        at("/s").setAddElement("7"),
+                        at("/s").setRemoveElement("8"),
+                        at("/s").setRemove(true),
+                        at("/s").setAddElement("{\"a\":[10.0],\"b\":0.0}"),
+                        at("/s").setAddElement("10"),
+                        at("/s").setAddElement("1.0"),
+                        at("/s").setAddElement("1"),
+                        at("/s").setAddElement("\"1\""),
+                        at("/s").setRemoveElement("{\"b\":0,\"a\":[1e1]}"),
+                        at("/s").setRemoveElement("1.00"),
+                        at("/s").setRemoveElement("7"),
+                        at("/s").setAddElement("7")))
+                .isEqualTo("{'s':['1',10,7]}");
+    }
+
+    @Test
+    void patch_thatMultipliesALongName_isRefusedBeforeItFillsTheHeap() {
+        patch("costs", "long");
+        for (DocumentChange.Builder[] changes : List.of(
+                changes(1, i -> at("/" + "p".repeat(100_000)).setSet(object(1_000))),
+                changes(1, i -> at("/" + "p".repeat(900_000) + "/a".repeat(63)).setIncrement(1)),
+                changes(100, i -> at("/" + "p".repeat(5_000)).setSet(object(150))))) {
+            assertThat(allocatedBy(
+                            "dynamo-",
+                            () -> assertRefused(
+                                    () -> patch("costs", "long", changes), "INVALID_ARGUMENT", "limits.value")))
+                    .isLessThan(40 << 20);
+        }
+    }
+
+    @Test
+    void hundredChanges_ofALargeDocument_costLittleMoreThanOne() {
+        record Numbers(Set<Integer> all) {}
+        Records.open(node, "costs", new Numbers(Set.of()))
+                .update(
+                        "set",
+                        old -> new Numbers(
+                                Set.copyOf(IntStream.range(0, 2_000).boxed().toList())));
+
+        for (IntFunction<DocumentChange.Builder> kind : List.<IntFunction<DocumentChange.Builder>>of(
+                i -> at("/all").setRemoveElement("" + i),
+                i -> at("/all").setAddElement("" + i),
+                i -> at("/map/" + i).setSet("1"),
+                i -> at("/map/" + i).setIncrement(1),
+                i -> at("/map/" + i).setRemove(true))) {
+            long one = allocatedBy("dynamo-", () -> patch("costs", "set", changes(1, kind)));
+
+            assertThat(allocatedBy("dynamo-", () -> patch("costs", "set", changes(100, kind))))
+                    .as("%s", kind.apply(0))
+                    .isLessThan(2 * one);
+        }
+    }
+
+    @Test
+    void get_rendersOutsideTheEventLoops() {
+        patch("costs", "wide", at("/a").setSet(object(5_000)));
+        get("costs", "wide");
+
+        assertThat(allocatedBy("dynamo-grpc-", () -> get("costs", "wide")))
+                .isPositive()
+                .isLessThan(allocatedBy("dynamo-", () -> get("costs", "wide")) / 4);
+    }
+
+    private static List<DocumentChange.Builder> oddChanges() {
+        List<String> paths = List.of(
+                "/new",
+                "/set",
+                "/set/1",
+                "/n",
+                "/list/0",
+                "",
+                "/",
+                "//",
+                "/~",
+                "/~01",
+                "/\0",
+                "/語",
+                "/a".repeat(63),
+                "/a".repeat(64),
+                "/".repeat(70_000),
+                "/" + "x".repeat(70_000));
+        List<String> values = List.of(
+                "",
+                "null",
+                "{}",
+                "[]",
+                "set",
+                "NaN",
+                "-0.0",
+                "1e999999999",
+                "1e-2147483647",
+                "100e2147483647",
+                "1e9999999999",
+                "9".repeat(1_000),
+                "9".repeat(999) + "e9",
+                "[" + "9".repeat(996) + "e-1001]",
+                "9".repeat(900_000),
+                "\"\\ud800\"",
+                "{\"\\ud800\":1}",
+                "{\"\":{\"~/\":1}}",
+                "[{\"" + "x".repeat(70_000) + "\":1}]",
+                "[".repeat(400) + "]".repeat(400),
+                "[".repeat(70_000),
+                "{\"a\":".repeat(399) + 1 + "}".repeat(399));
+        List<DocumentChange.Builder> changes = new ArrayList<>();
+        for (String path : paths) {
+            values.forEach(value -> changes.addAll(
+                    List.of(at(path).setSet(value), at(path).setAddElement(value), at(path).setRemoveElement(value))));
+            Stream.of(0L, -1L, Long.MAX_VALUE, Long.MIN_VALUE)
+                    .forEach(amount -> changes.add(at(path).setIncrement(amount)));
+            changes.addAll(List.of(at(path), at(path).setRemove(true), at(path).setRemove(false)));
+        }
+        return changes;
+    }
+
+    @Test
+    @Tag("deep")
+    void everyChange_withAnOddPathOrValue_isRefusedWholeOrReadBack() {
+        List<DocumentChange.Builder> changes = oddChanges();
+        for (int i = 0; i < changes.size(); i++) {
+            DocumentChange.Builder change = changes.get(i);
+            String expected = patch(
+                    "odd",
+                    "k" + i,
+                    at("/set").setAddElement("1"),
+                    at("/n").setIncrement(1),
+                    at("/list").setSet("[1]"));
+            try {
+                expected = patch("odd", "k" + i, change);
+            } catch (StatusRuntimeException e) {
+                assertThat(e).as(() -> change.toString()).hasMessageStartingWith("INVALID_ARGUMENT");
+            }
+            // No value above is a valid string, and text that cannot be parsed is shown as one.
+            assertThat(get("odd", "k" + i)).isEqualTo(expected).doesNotContain(":'", "['");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void everyCall_withAnOddField_isAnsweredOrRefused() {
+        Stream.<Runnable>concat(
+                        variants(request("odd", "k", at("/n").setIncrement(1)).build())
+                                .map(odd -> () -> documents.patch((PatchRequest) odd)),
+                        variants(GetDocumentRequest.newBuilder()
+                                        .setStore("odd")
+                                        .setKey("k")
+                                        .build())
+                                .map(odd -> () -> documents.get((GetDocumentRequest) odd)))
+                .forEach(call -> {
+                    try {
+                        call.run();
+                    } catch (StatusRuntimeException e) {
+                        assertThat(e.getStatus().getCode())
+                                .as("%s", e)
+                                .isNotIn(Code.INTERNAL, Code.UNKNOWN, Code.CANCELLED);
+                    }
+                });
+
+        assertThat(node.health().live()).isTrue();
+    }
+
+    /** Returns copies of a message, each with an odd value in one field that is not repeated. */
+    private static Stream<Message> variants(Message message) {
+        return message.getDescriptorForType().getFields().stream()
+                .filter(field -> !field.isRepeated())
+                .flatMap(field -> {
+                    Stream<?> values = switch (field.getJavaType()) {
+                        case STRING -> Stream.of("", "\0", "{", "{}", "../x", "語".repeat(30_000));
+                        case INT -> Stream.of(1, -1, 65_536, Integer.MAX_VALUE, Integer.MIN_VALUE);
+                        case LONG -> Stream.of(0L, 1L, -1L, Long.MAX_VALUE, Long.MIN_VALUE);
+                        case BOOLEAN -> Stream.of(false, true);
+                        case BYTE_STRING -> Stream.of(1, 4, 70_000).map(size -> ByteString.copyFrom(new byte[size]));
+                        case ENUM -> Stream.of(1, 99).map(field.getEnumType()::findValueByNumberCreatingIfUnknown);
+                        case MESSAGE -> variants((Message) message.getField(field));
+                        default -> throw new AssertionError("no odd values for " + field);
+                    };
+                    return values.map(
+                            value -> message.toBuilder().setField(field, value).build());
+                });
+    }
+
+    /** Measures the work of the threads with a prefix in allocated bytes, which a busy machine does not change. */
+    private static long allocatedBy(String threads, Runnable call) {
+        Map<Thread, Long> before = allocated(threads);
+        call.run();
+        return allocated(threads).entrySet().stream()
+                .mapToLong(after -> Math.max(0, after.getValue() - before.getOrDefault(after.getKey(), 0L)))
+                .sum();
+    }
+
+    private static Map<Thread, Long> allocated(String threads) {
+        ThreadMXBean bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(threads))
+                .collect(Collectors.toMap(thread -> thread, thread -> bean.getThreadAllocatedBytes(thread.getId())));
+    }
+
+    private static String object(int members) {
+        return IntStream.range(0, members).mapToObj(i -> "\"" + i + "\":1").collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private static DocumentChange.Builder[] changes(int count, IntFunction<DocumentChange.Builder> change) {
+        return IntStream.range(0, count).mapToObj(change).toArray(DocumentChange.Builder[]::new);
     }
 
     private static void assertRefused(Runnable call, String code, String message) {
