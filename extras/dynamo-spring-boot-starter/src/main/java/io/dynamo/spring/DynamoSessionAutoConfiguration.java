@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -94,11 +93,13 @@ public final class DynamoSessionAutoConfiguration {
         }
 
         @Bean
-        SmartInitializingSingleton dynamoSessionRegistryCheck(ObjectProvider<SessionRegistry> registries) {
-            return () -> registries.stream()
-                    .filter(SessionRegistryImpl.class::isInstance)
-                    .forEach(registry -> LoggerFactory.getLogger(Security.class)
-                            .warn("A SessionRegistryImpl misses logouts and other instances: remove that bean"));
+        SmartInitializingSingleton dynamoSessionRegistryCheck(ApplicationContext context) {
+            return () -> context.getBeansOfType(SessionRegistry.class).forEach((name, registry) -> {
+                if (registry.getClass() == SessionRegistryImpl.class) {
+                    throw new IllegalStateException("bean " + name + " is a SessionRegistryImpl, which misses logouts"
+                            + " and would lock users out: remove it, and inject the starter's SessionRegistry");
+                }
+            });
         }
     }
 

@@ -2,9 +2,6 @@ package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
@@ -12,7 +9,6 @@ import java.awt.Point;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -95,16 +91,10 @@ class DynamoSessionAutoConfigurationTest {
     }
 
     @Test
-    void registryInMemory_isKept_withAWarning() {
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        ((Logger) LoggerFactory.getLogger(DynamoSessionAutoConfiguration.Security.class)).addAppender(log);
-
+    void registryInMemory_whichWouldLockUsersOut_stopsTheStart() {
         application
-                .withBean(SessionRegistryImpl.class, SessionRegistryImpl::new)
-                .run(context -> assertThat(context).hasSingleBean(SessionRegistry.class));
-
-        assertThat(log.list.toString()).contains("SessionRegistryImpl misses logouts");
+                .withBean("registry", SessionRegistry.class, SessionRegistryImpl::new)
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("bean registry", "remove it"));
     }
 
     private static DynamoSession saved(ApplicationContext context, Object value) {
