@@ -146,7 +146,7 @@ spec:
                 - name: DYNAMO_CLIENT_SEEDS
                   value: dynamo:7101
               # Only a complete backup gets its name, and only then do all but the newest seven go.
-              # An old file stays if the new one has over a quarter fewer keys (lines): the cluster may have lost them.
+              # An old file stays if any store has lost more than a quarter of its keys since.
               command:
                 - sh
                 - -ec
@@ -154,12 +154,14 @@ spec:
                   cd /backups
                   new="dynamo-$(date -u +%Y%m%dT%H%M%SZ).jsonl.gz"
                   dynamo backup --output "$new"
-                  lines=$(zcat -f "$new" | wc -l)
+                  count() { zcat -f "$1" | cut -d '"' -f 2,4 | sed -n "s/^store./$2 /p" | uniq -c; }
+                  now=$(count "$new" new)
                   for old in $(ls dynamo-*.jsonl.gz | head -n -7); do
-                    if [ $(zcat -f "$old" | wc -l) -le $((lines * 4 / 3)) ]; then
+                    shrunk=$( (echo "$now"; count "$old" old) | awk '$2 == "new" { n[$3] = $1 } $2 == "old" && 3 * $1 > 4 * n[$3] { printf " %s", $3 }')
+                    if [ -z "$shrunk" ]; then
                       rm "$old"
                     else
-                      echo "keeping $old: it has far more keys than $new. Restore it, or delete it by hand" >&2
+                      echo "keeping $old: it has far more keys than $new in:$shrunk. Restore it, or delete it by hand" >&2
                     fi
                   done
               resources:

@@ -41,10 +41,10 @@ class DeployScriptsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "1000, 0", "1000, 500"})
-    void backupJob_afterKeysWereLost_keepsTheGoodFiles(int before, int after) {
-        backUp(10, 11, before);
-        backUp(12, 19, after);
+    @CsvSource({"1, 0, 0", "1000, 0, 0", "1000, 500, 0", "10, 0, 1000"})
+    void backupJob_afterKeysWereLost_keepsTheGoodFiles(int before, int after, int others) {
+        backUp(10, 11, before, others);
+        backUp(12, 19, after, others);
 
         assertThat(directory.toFile().list((in, name) -> name.endsWith(".gz")))
                 .hasSize(9)
@@ -53,8 +53,8 @@ class DeployScriptsTest {
 
     @Test
     void backupJob_onOrdinaryNights_keepsTheLastSeven() {
-        backUp(10, 11, 1_000);
-        backUp(12, 18, 900);
+        backUp(10, 11, 1_000, 0);
+        backUp(12, 18, 900, 5);
 
         assertThat(directory.toFile().list((in, name) -> name.endsWith(".gz")))
                 .hasSize(7)
@@ -62,14 +62,18 @@ class DeployScriptsTest {
     }
 
     /** A file has a line for each key, a header and a trailer. */
-    private void backUp(int firstNight, int lastNight, int keys) {
+    private void backUp(int firstNight, int lastNight, int keys, int keysOfAnotherStore) {
         String job = DeployFile.read("kubernetes.yaml")
                 .get("jobTemplate")
                 .texts("command")
                 .get(2);
+        String stubs = """
+                date() { echo $night; }
+                keys() { seq -f '{"store":"'$1'","key":"%%g"}' $2; }
+                dynamo() { (echo '{"format":"dynamo-backup"}'; keys a %d; keys b %d; echo '{"keys":0}') | gzip > $3; }
+                """.formatted(keys, keysOfAnotherStore);
         new Shell(directory)
-                .run("date() { echo $night; }; dynamo() { seq " + (keys + 2) + " | gzip > $3; }\n"
-                        + "for night in $(seq " + firstNight + " " + lastNight + "); do\n"
+                .run(stubs + "for night in $(seq " + firstNight + " " + lastNight + "); do\n"
                         + job.replace("/backups", ".") + "done");
     }
 }
