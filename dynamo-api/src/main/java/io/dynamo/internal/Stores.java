@@ -106,6 +106,13 @@ public final class Stores {
         isClosed = true;
     }
 
+    /** Asks a node for the generation of a store, which each drop raises; 0 if none answers. Defines no store. */
+    public static long generation(Store<?> store) {
+        return store instanceof TypedStore<?> typed
+                ? typed.stores.byName.apply(typed.name, StoreMode.UNDECIDED).generation()
+                : 0;
+    }
+
     /** Throws if a store cannot have this name. */
     public static void checkName(String name) {
         if (!NAME.matcher(Objects.requireNonNull(name, "store")).matches()) {

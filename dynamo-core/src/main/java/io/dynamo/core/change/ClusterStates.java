@@ -354,13 +354,12 @@ public final class ClusterStates {
             return;
         }
         isBusy = true;
-        // A stored state proves that the stores it drops are gone from this disk. After a crash the deletion is
-        // repeated.
+        // Delete first, so that a stored state proves that the stores it drops are gone from this disk.
         Set<String> dropped = services.stores().beginDrop(next.owners());
         if (dropped.isEmpty()) {
             store(next);
         } else {
-            LOG.warn("node {}: deletes the dropped stores {}", id, dropped);
+            LOG.warn("node {}: deleting the dropped stores {}", id, dropped);
             lanes.drop(dropped, () -> services.control().execute(() -> store(next)));
         }
     }

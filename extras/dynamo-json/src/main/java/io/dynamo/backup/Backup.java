@@ -139,6 +139,7 @@ public final class Backup {
      *
      * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #patience patience}
      * @throws IllegalArgumentException if the cluster lacks a store that was named
+     * @throws IllegalStateException if a store is dropped before it is saved
      */
     public Summary writeTo(OutputStream out) throws IOException {
         return new Run().write(Objects.requireNonNull(out, "out"));
@@ -153,6 +154,8 @@ public final class Backup {
         Summary write(OutputStream out) throws IOException {
             ClusterStatus status = awaitHints();
             Map<String, StoreMode> stores = stores(status);
+            List<DropCheck> checks = new ArrayList<>();
+            stores.forEach((name, mode) -> checks.add(new DropCheck(name, SavedKey.open(dynamo, name, mode))));
             BackupWriter writer = new BackupWriter(out, stores);
             if (only.isEmpty()) {
                 long copies = status.nodes().stream()
@@ -163,8 +166,11 @@ public final class Backup {
                                 status.nodes().size(),
                                 status.membership().quorum("").n());
             }
-            for (Map.Entry<String, StoreMode> store : stores.entrySet()) {
-                save(store.getKey(), store.getValue(), writer);
+            for (DropCheck check : checks) {
+                // A scan would define a dropped store again.
+                check.verify("backup");
+                save(check.name(), Objects.requireNonNull(stores.get(check.name())), writer);
+                check.verify("backup");
             }
             Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
             writer.finish(summary);

@@ -14,6 +14,7 @@ import java.util.TreeSet;
  */
 final class DocumentRestore {
     private final Map<String, Optional<String>> written = new HashMap<>();
+    private final Map<String, Long> added = new HashMap<>();
 
     /** Returns the merged siblings; empty unless all are documents. */
     static Optional<Document> merge(List<SavedKey.Value> values) {
@@ -29,6 +30,7 @@ final class DocumentRestore {
     /** Changes only the paths that differ, so that concurrent changes of the others survive. */
     Document change(Document current, Document saved) {
         written.clear();
+        added.clear();
         return change(current, current, saved, "");
     }
 
@@ -45,14 +47,20 @@ final class DocumentRestore {
             if (differs) {
                 draft = value.isPresent() ? draft.set(path, value.get()) : draft.remove(path);
                 draft = draft.add(path, saved.sum(path));
+                added.put(path, saved.sum(path));
             }
             draft = change(draft, differs ? Document.EMPTY : current, saved, path);
         }
         return draft;
     }
 
-    /** Returns whether a document still has the values that the change wrote. Sums may have moved on. */
+    /**
+     * Returns whether a document still has the values that the change wrote. Sums may have moved on, but one that
+     * has exactly doubled suggests that another restore has added it too.
+     */
     boolean holdsIn(Document later) {
-        return written.entrySet().stream().allMatch(path -> path.getValue().equals(later.get(path.getKey())));
+        return written.entrySet().stream().allMatch(path -> path.getValue().equals(later.get(path.getKey())))
+                && added.entrySet().stream()
+                        .noneMatch(sum -> sum.getValue() != 0 && later.sum(sum.getKey()) == 2 * sum.getValue());
     }
 }

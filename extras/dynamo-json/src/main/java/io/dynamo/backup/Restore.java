@@ -243,6 +243,8 @@ public final class Restore {
 
         Summary restore() throws IOException {
             Optional<Instant> completeBefore = check();
+            List<DropCheck> checks = new ArrayList<>();
+            targets.forEach((name, opened) -> checks.add(new DropCheck(target(name), opened)));
             try (BackupReader reader = new BackupReader(file, isHandMade)) {
                 for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {
                     if (saved.values().isEmpty()) {
@@ -258,6 +260,7 @@ public final class Restore {
                 deleteOthers(share, shares);
             }
             verify();
+            checks.forEach(check -> check.verify("restore"));
             return new Summary(Collections.unmodifiableMap(effects), completeBefore, List.copyOf(problems));
         }
 
@@ -391,16 +394,13 @@ public final class Restore {
                         Effect effect = attempt.getValue().join();
                         finish(attempt.getKey(), effect, effect == Effect.UNSURE ? WRITTEN_AGAIN : null);
                     } catch (CompletionException e) {
-                        if (KeyRestore.isRefusal(e.getCause())) {
-                            finish(
-                                    attempt.getKey(),
-                                    Effect.REFUSED,
-                                    String.valueOf(
-                                            Objects.requireNonNull(e.getCause()).getMessage()));
+                        Throwable cause = Objects.requireNonNull(e.getCause());
+                        if (KeyRestore.isRefusal(cause)) {
+                            finish(attempt.getKey(), Effect.REFUSED, String.valueOf(cause.getMessage()));
                             continue;
                         }
-                        stopped = stopped("at " + attempt.getKey(), Objects.requireNonNull(e.getCause()));
-                        if (!(e.getCause() instanceof DynamoException failure && Pace.mayPass(failure))) {
+                        stopped = stopped("at " + attempt.getKey(), cause);
+                        if (!(cause instanceof DynamoException failure && Pace.mayPass(failure))) {
                             throw stopped;
                         }
                         Objects.requireNonNull(batch.get(attempt.getKey())).failed(failure);
@@ -467,7 +467,7 @@ public final class Restore {
         private UnavailableException stopped(String where, Throwable cause) {
             return new UnavailableException(
                     "the restore has stopped " + where + ": " + cause.getMessage()
-                            + ". Once that is mended, run it again: it skips what is done",
+                            + ". Once that is fixed, run it again: it skips what is done",
                     isDryRun ? Outcome.NOT_APPLIED : Outcome.UNKNOWN,
                     null,
                     cause);

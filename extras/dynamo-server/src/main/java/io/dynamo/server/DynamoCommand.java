@@ -7,6 +7,7 @@ import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.ClusterChange;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.MemberChange;
+import io.dynamo.api.StoreDrop;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.UnavailableException;
@@ -143,6 +144,8 @@ final class DynamoCommand extends ChangeCommands {
             Membership after = changeWithProgress(client.admin(), change);
             if (change instanceof MemberChange) {
                 MembershipText.print(after, out());
+            } else if (change instanceof StoreDrop drop) {
+                out().println("Dropped store " + drop.store() + ". Any further use of the name creates an empty one.");
             } else {
                 printStores(client, after);
             }

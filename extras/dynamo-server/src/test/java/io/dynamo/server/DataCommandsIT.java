@@ -77,7 +77,9 @@ class DataCommandsIT {
             assertThat(cluster.run("plan drop copy").out()).contains("Needs --force", "copy would lose all its keys");
             assertThat(cluster.run("drop copy").err()).contains("refused unless forced");
             assertThat(old.keys()).containsExactly("k");
-            assertThat(cluster.run("drop copy --force").exitCode()).isZero();
+            var dropped = cluster.run("drop copy --force");
+            assertThat(dropped.exitCode()).isZero();
+            assertThat(dropped.out()).startsWith("Dropped store copy");
 
             assertFailed("scan copy", 3, "store copy does not exist");
             assertThat(((EmbeddedNode) node).storageFigures().get("bytes")).isLessThan(bytes - 490_000);

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 final class RequestThreads extends ThreadPoolExecutor {
     private static final int THREADS_MAX = 64;
     private static final long IDLE_SECONDS = 10;
-    private static final long PATIENCE_MILLIS = 20;
+    private static final long WAIT_MILLIS = 20;
 
     private final Semaphore free = new Semaphore(THREADS_MAX);
     /** The threads that read a request or write a response, oldest first. */
@@ -33,7 +33,7 @@ final class RequestThreads extends ThreadPoolExecutor {
     @Override
     public void execute(Runnable request) {
         try {
-            while (!isShutdown() && !free.tryAcquire(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!isShutdown() && !free.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 disconnectStalled();
             }
         } catch (InterruptedException e) {
