@@ -13,8 +13,8 @@ public final class AsyncCounters {
     }
 
     /** Adds to a counter; see {@link Counters#add}. */
-    public CompletionStage<Void> add(String key, long amount, Option... options) {
-        return records.update(key, Counters.plus(amount), options).thenAccept(changed -> {});
+    public CompletionStage<Long> add(String key, long amount, Option... options) {
+        return records.update(key, Counters.plus(amount), options).thenApply(Counters.Counter::count);
     }
 
     /** Reads a counter; see {@link Counters#get}. */

@@ -31,6 +31,17 @@ public final class AsyncRecords<R extends Record> {
                 .thenApply(changed -> mapper.read(key, changed.orElseThrow()));
     }
 
+    /** Changes a record that exists; see {@link Records#updateIfPresent}. */
+    public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
+        return store.update(key, mapper.updateIfPresent(key, change), options)
+                .thenApply(changed -> changed.map(document -> mapper.read(key, document)));
+    }
+
+    /** Replaces a record; see {@link Records#put}. */
+    public CompletionStage<Void> put(String key, R record, Option... options) {
+        return store.update(key, mapper.put(key, record), options).thenAccept(changed -> {});
+    }
+
     /** Deletes a record; see {@link Records#delete}. */
     public CompletionStage<Void> delete(String key, Option... options) {
         return store.delete(key, options).thenAccept(written -> {});

@@ -68,12 +68,13 @@ public final class Counters {
     }
 
     /**
-     * Adds to a counter. It returns no total, because concurrent adds could get the same one: a counter makes no ids.
+     * Adds to a counter.
      *
      * @param amount negative to subtract
+     * @return the total after this add, without concurrent ones. Two adds may return the same total, so it is no id
      */
-    public void add(String key, long amount, Option... options) {
-        records.update(key, plus(amount), options);
+    public long add(String key, long amount, Option... options) {
+        return records.update(key, plus(amount), options).count;
     }
 
     /** {@return the total; 0 if the key was never added to, was deleted or has expired} */

@@ -1,15 +1,27 @@
 package io.dynamo.json;
 
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.BeanDescription.Supplier;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
@@ -17,12 +29,16 @@ import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.TreeBuildingGenerator;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.std.DelegatingSerializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 
 /** Configures Jackson so that values survive a round trip, and equal values have equal text. */
 final class Jackson {
-    /** Ignores annotations: those that shape an application's HTTP responses must not drop or rename stored fields. */
     static final JsonMapper MAPPER =
-            builder().disable(MapperFeature.USE_ANNOTATIONS).build();
+            builder().annotationIntrospector(new Annotations.OfRecords()).build();
 
     static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -36,7 +52,8 @@ final class Jackson {
                 StreamReadConstraints.builder().maxNestingDepth(READ_DEPTH_MAX).build();
         return JsonMapper.builder(
                         JsonFactory.builder().streamReadConstraints(limits).build())
-                .addModule(new SimpleModule().addSerializer(Set.class, new SetWriter()))
+                .addModule(new SimpleModule().setSerializerModifier(new CollectionWriters()))
+                .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED, JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
                 .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -47,20 +64,81 @@ final class Jackson {
     }
 
     static String text(JsonNode node) {
-        return MAPPER.writeValueAsString(node);
+        // A generator for each element would be most of the cost of a large set.
+        if (node.isString() && node.asString().chars().allMatch(c -> c >= ' ' && c != '"' && c != '\\')) {
+            return '"' + node.asString() + '"';
+        }
+        return node.isIntegralNumber() ? node.asString() : MAPPER.writeValueAsString(node);
     }
 
-    /** Writes the elements of a set in the order of their text. */
-    @SuppressWarnings("rawtypes") // registered for Set.class
-    private static final class SetWriter extends ValueSerializer<Set> {
+    /** Refuses a type whose order would be lost, because names and elements are stored sorted. */
+    static void checkOrder(String field, JavaType type, boolean isNatural) {
+        if (type.isTypeOrSubTypeOf(LinkedHashSet.class)
+                || type.isTypeOrSubTypeOf(LinkedHashMap.class)
+                || type.getRawClass().getName().startsWith("java.util.Sequenced")
+                || type.isTypeOrSubTypeOf(PriorityQueue.class)
+                || !isNatural && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class))) {
+            throw new IllegalArgumentException(field + " is a " + type.toCanonical()
+                    + ", whose order would be lost; allowed: a List, a Set, a Map, or one sorted by natural order");
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class CollectionWriters extends ValueSerializerModifier {
         @Override
-        public void serialize(Set set, JsonGenerator out, SerializationContext context) {
-            Map<String, JsonNode> sorted = new TreeMap<>();
-            for (Object element : set) {
-                JsonNode node = context.valueToTree(element);
-                sorted.put(text(node), node);
+        public ValueSerializer<?> modifyCollectionSerializer(
+                SerializationConfig config, CollectionType type, Supplier bean, ValueSerializer<?> writer) {
+            return type.isTypeOrSubTypeOf(Set.class) ? new CollectionWriter(writer, null) : writer;
+        }
+
+        @Override
+        public ValueSerializer<?> modifyMapSerializer(
+                SerializationConfig config, MapType type, Supplier bean, ValueSerializer<?> writer) {
+            return new CollectionWriter(writer, null);
+        }
+    }
+
+    /** Writes the elements of a set in the order of their text, and checks that a field loses no order that it declares. */
+    private static final class CollectionWriter extends DelegatingSerializer {
+        private final @Nullable BeanProperty field;
+
+        CollectionWriter(ValueSerializer<?> writer, @Nullable BeanProperty field) {
+            super(writer);
+            this.field = field;
+        }
+
+        @Override
+        protected ValueSerializer<Object> newDelegatingInstance(ValueSerializer<?> writer) {
+            return new CollectionWriter(writer, field);
+        }
+
+        @Override
+        public ValueSerializer<?> createContextual(SerializationContext context, @Nullable BeanProperty property) {
+            return new CollectionWriter(_delegatee.createContextual(context, property), property);
+        }
+
+        @Override
+        public void serialize(Object value, JsonGenerator out, SerializationContext context) {
+            if (field != null) {
+                Object order = value instanceof SortedSet<?> set
+                        ? set.comparator()
+                        : value instanceof SortedMap<?, ?> map ? map.comparator() : null;
+                for (JavaType type = field.getType(); type != null; type = type.getContentType()) {
+                    if (type.getRawClass().isInstance(value)) {
+                        checkOrder(field.getName(), type, order == null || order == Comparator.naturalOrder());
+                    }
+                }
             }
-            context.writeTree(out, NODES.arrayNode().addAll(sorted.values()));
+            if (!(value instanceof Set)) {
+                super.serialize(value, out, context);
+                return;
+            }
+            TreeBuildingGenerator tree = TreeBuildingGenerator.forSerialization(context, NODES);
+            super.serialize(value, tree, context);
+            JsonNode written = tree.treeBuilt();
+            Map<String, JsonNode> sorted = new TreeMap<>();
+            written.forEach(element -> sorted.put(text(element), element));
+            context.writeTree(out, written.isArray() ? NODES.arrayNode().addAll(sorted.values()) : written);
         }
     }
 }

@@ -3,28 +3,41 @@ package io.dynamo.json;
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import java.util.Objects;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Converts values and documents to JSON. */
 public final class Json {
-    private static final JsonMapper ANNOTATED = Jackson.builder().build();
+    private static final JsonMapper ANNOTATED =
+            Jackson.builder().annotationIntrospector(new Annotations()).build();
 
     private static final ClassValue<Codec<?>> CODECS = new ClassValue<>() {
         @Override
         protected Codec<?> computeValue(Class<?> type) {
-            return Codec.<Object>of(
-                    value -> ANNOTATED.writeValueAsBytes(ANNOTATED.valueToTree(value)),
-                    bytes -> ANNOTATED.readValue(bytes, type));
+            return Codec.<Object>of(value -> encode(type, value), bytes -> ANNOTATED.readValue(bytes, type));
         }
     };
 
     private Json() {}
 
+    private static byte[] encode(Class<?> type, Object value) {
+        try {
+            byte[] bytes = ANNOTATED.writeValueAsBytes(
+                    type.isSealed() ? ANNOTATED.writerFor(type).valueToTree(value) : ANNOTATED.valueToTree(value));
+            ANNOTATED.readValue(bytes, type);
+            return bytes;
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(
+                    "this " + type.getSimpleName() + " could not be read back: " + e.getMessage(), e);
+        }
+    }
+
     /**
      * Returns a codec for an ordinary store, whose values are replaced whole. It sorts names and sets, so that equal
      * values have equal bytes. It obeys Jackson's annotations, and skips fields that the class does not have.
+     * Encoding throws {@link IllegalArgumentException} for a value that could not be read back.
      *
-     * @param type a record, or any other class that Jackson can read and write
+     * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class
      */
     @SuppressWarnings("unchecked") // it decodes this type
@@ -33,8 +46,7 @@ public final class Json {
     }
 
     /**
-     * Shows a document as a JSON object, without the class that wrote it. A set is an array, and a sum a number. Fields
-     * that no update has changed from the initial record are absent.
+     * Shows a document as a JSON object, without the class that wrote it. A set is an array, and a sum a number.
      *
      * @return one line, with names sorted
      */

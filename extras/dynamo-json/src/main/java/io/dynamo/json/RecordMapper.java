@@ -5,14 +5,20 @@ import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import java.util.AbstractMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Reads the records of one class from documents, and turns a change of a record into changes of its document. */
 final class RecordMapper<R extends Record> {
@@ -26,8 +32,9 @@ final class RecordMapper<R extends Record> {
         this.store = store;
         this.type = (Class<R>) initial.getClass();
         this.shape = Shapes.of(type);
-        this.initial = Jackson.MAPPER.valueToTree(initial);
+        this.initial = toJson(initial);
         shape.checkInitial(type.getSimpleName(), this.initial);
+        readable("(the initial record)", Document.EMPTY);
     }
 
     /** Returns a new record, which shares nothing with others. */
@@ -50,16 +57,53 @@ final class RecordMapper<R extends Record> {
     }
 
     Map.Entry<String, R> read(Entry<Document> entry) {
-        return Map.entry(entry.key(), read(entry.key(), entry.read()).orElseThrow());
+        return entry(entry.key(), entry.read().value().orElseThrow());
+    }
+
+    private Map.Entry<String, R> entry(String key, Document document) {
+        try {
+            return Map.entry(key, read(key, document));
+        } catch (IllegalStateException e) {
+            return new Unreadable<>(key, e);
+        }
+    }
+
+    /** Takes the place of a record among others, and fails only when its value is asked for. */
+    private record Unreadable<R>(String getKey, IllegalStateException failure) implements Map.Entry<String, R> {
+        @Override
+        public R getValue() {
+            throw failure;
+        }
+
+        @Override
+        public R setValue(R value) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     Map<String, R> read(BulkReadResult<Document> result) {
         if (!result.failures().isEmpty()) {
             throw result.failures().values().iterator().next();
         }
-        Map<String, R> found = new LinkedHashMap<>();
-        result.reads().forEach((key, each) -> read(key, each).ifPresent(record -> found.put(key, record)));
-        return found;
+        Map<String, Map.Entry<String, R>> found = new LinkedHashMap<>();
+        result.reads().forEach((key, each) -> each.value().ifPresent(value -> found.put(key, entry(key, value))));
+        Set<Map.Entry<String, R>> entries = Collections.unmodifiableSet(new LinkedHashSet<>(found.values()));
+        return new AbstractMap<>() {
+            @Override
+            public Set<Map.Entry<String, R>> entrySet() {
+                return entries;
+            }
+
+            @Override
+            public boolean containsKey(Object key) {
+                return found.containsKey(key);
+            }
+
+            @Override
+            public @Nullable R get(Object key) {
+                return found.containsKey(key) ? found.get(key).getValue() : null;
+            }
+        };
     }
 
     /** Returns the function for {@link Store#update}. */
@@ -68,13 +112,48 @@ final class RecordMapper<R extends Record> {
         return stored -> Optional.of(change(key, stored.orElse(Document.EMPTY), change));
     }
 
+    UnaryOperator<Optional<Document>> updateIfPresent(String key, UnaryOperator<R> change) {
+        Objects.requireNonNull(change, "change");
+        return stored -> stored.map(document -> change(key, document, change));
+    }
+
+    UnaryOperator<Optional<Document>> put(String key, R record) {
+        JsonNode after = toJson(Objects.requireNonNull(record, "record"));
+        return stored -> {
+            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY));
+            edit.stored.children("").forEach(name -> edit.remove("", name));
+            shape.write(edit, "", MissingNode.getInstance(), after);
+            return Optional.of(readable(key, edit.finish()));
+        };
+    }
+
     Document change(String key, Document stored, UnaryOperator<R> change) {
         R old = read(key, stored);
         // Before the function runs, which may change the record's collections in place.
-        JsonNode before = Jackson.MAPPER.valueToTree(old);
+        JsonNode before = toJson(old);
         R next = Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
         Shape.Edit edit = new Shape.Edit(stored);
-        shape.write(edit, "", before, Jackson.MAPPER.valueToTree(next));
-        return edit.changed;
+        JsonNode after = toJson(next);
+        boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
+        shape.write(edit, "", replacesAll ? MissingNode.getInstance() : before, after);
+        return readable(key, edit.finish());
+    }
+
+    private JsonNode toJson(R record) {
+        try {
+            return Jackson.MAPPER.<JsonNode>valueToTree(record).asObject();
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(type.getSimpleName() + " cannot be stored: " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads what is about to be written. */
+    private Document readable(String key, Document changed) {
+        try {
+            read(key, changed);
+            return changed;
+        } catch (IllegalStateException e) {
+            throw new IllegalArgumentException("nothing is stored, because the new value of " + e.getMessage(), e);
+        }
     }
 }

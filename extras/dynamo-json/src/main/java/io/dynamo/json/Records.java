@@ -24,14 +24,14 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Concurrent changes of different fields, set elements and map entries all survive, at any depth. Of two changes
- *       of the same one, the later wins. A list or an array is one value.
+ *       of the same one, the later wins. A list, an array or a {@link Whole} is one value.
  *   <li>A {@link Sum} counts each acknowledged update exactly once.
  *   <li>Removing a nested record wins over a concurrent change inside it.
- *   <li>A class keeps the stored fields that it does not have. It reads those that were never set from the initial record.
+ *   <li>A class keeps the stored fields that it does not have. It reads those that are not stored yet from the initial record.
  * </ul>
  *
  * <p>Thread, limits and errors: as for {@link Store}. Reading a value that does not fit the class, or that its
- * constructor refuses, throws {@link IllegalStateException}.
+ * constructor refuses, throws {@link IllegalStateException}; {@link #put} replaces it.
  */
 public final class Records<R extends Record> {
     private final Store<Document> store;
@@ -45,10 +45,10 @@ public final class Records<R extends Record> {
     /**
      * Opens a store of records. It may be open with several classes at once.
      *
-     * @param initial what the first update of a key starts from. It is never stored, so it cannot overwrite data. Its
-     *     sums must be 0, and its sets and maps empty
-     * @throws IllegalArgumentException if a field cannot be merged, the initial record has entries or sums, or the store
-     *     has the mode {@code lww}
+     * @param initial what the first update of a key starts from. Its values are stored with that update, and lose to
+     *     any concurrent change. Its sums must be 0, and its sets and maps empty
+     * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has entries
+     *     or sums, or the store has the mode {@code lww}
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -71,11 +71,29 @@ public final class Records<R extends Record> {
      *
      * @param change may run more than once. It gets a copy of its own, whose collections it may change in place
      * @return the record after this update, without concurrent ones
-     * @throws IllegalArgumentException if a sum would leave its range; nothing is changed
+     * @throws IllegalArgumentException if a sum would leave its range, or the record could not be read back; nothing is changed
      */
     public R update(String key, UnaryOperator<R> change, Option... options) {
         return mapper.read(
                 key, store.update(key, mapper.update(key, change), options).orElseThrow());
+    }
+
+    /**
+     * Changes a record as {@link #update} does, but leaves a missing key alone.
+     *
+     * @return the record after this update; empty if the key is missing
+     */
+    public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
+        return store.update(key, mapper.updateIfPresent(key, change), options)
+                .map(changed -> mapper.read(key, changed));
+    }
+
+    /**
+     * Replaces a record, even one that this class cannot read. It also removes the fields that this class does not have.
+     * Expiry, errors and concurrent changes are those of {@link #update}: the sums of two concurrent puts add up.
+     */
+    public void put(String key, R record, Option... options) {
+        store.update(key, mapper.put(key, record), options);
     }
 
     /** Deletes a record. A concurrent update keeps the whole record. */
@@ -86,7 +104,7 @@ public final class Records<R extends Record> {
     /**
      * Reads the records whose keys begin with a prefix; see {@link Store#scan}. They are sorted if it begins with a group.
      *
-     * @return keys and records, read lazily
+     * @return keys and records, read lazily. If a record does not fit the class, only its {@code getValue()} throws
      */
     public Stream<Map.Entry<String, R>> scan(String prefix, Option... options) {
         return store.scan(prefix, options).map(mapper::read);
@@ -95,7 +113,8 @@ public final class Records<R extends Record> {
     /**
      * Reads many records at once; see {@link Store#getAll}.
      *
-     * @return the records that exist, in the order in which their keys were given
+     * @return the records that exist, in the order in which their keys were given; unmodifiable. If a record does not
+     *     fit the class, the map has its key, and throws only when that value is asked for
      * @throws DynamoException the first failure, if a key cannot be read; a partial result never looks complete
      */
     public Map<String, R> getAll(Collection<String> keys, Option... options) {

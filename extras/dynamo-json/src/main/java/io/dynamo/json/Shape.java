@@ -2,13 +2,20 @@ package io.dynamo.json;
 
 import io.dynamo.api.document.Document;
 import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Says how one part of a record merges: it reads that part from a document as JSON, and writes what has changed. */
 sealed interface Shape {
@@ -24,10 +31,11 @@ sealed interface Shape {
     /** Refuses an initial state with entries or sums: they are not stored, so no update could remove them. */
     default void checkInitial(String field, JsonNode initial) {}
 
-    /** The changes of one update. Shapes read {@code stored}, as each read of {@code changed} would replay them. */
+    /** The changes of one update. */
     final class Edit {
         final Document stored;
         Document changed;
+        private final Map<String, String> defaults = new LinkedHashMap<>();
 
         Edit(Document stored) {
             this.stored = stored;
@@ -42,27 +50,74 @@ sealed interface Shape {
             changed = changed.remove(Document.path(parent, name));
         }
 
-        /** Creates an object or replaces it by null, as needed. Returns whether it has members to write. */
-        boolean enter(String path, JsonNode before, JsonNode after) {
-            if (after.isNull()) {
-                Whole.VALUE.write(this, path, before, after);
-            } else if (StoredForm.isAbsent(before)) {
-                set(path, Document.BRANCH);
+        /** Stores an unchanged value that is not stored yet, so that it does not follow the next initial record. */
+        void keep(String path, String value) {
+            if (stored.get(path).isEmpty() && stored.sum(path) == 0) {
+                defaults.put(path, value);
             }
-            return !after.isNull();
+        }
+
+        /** Replaces a part by a value. Returns whether that changes it. */
+        boolean replace(String path, JsonNode before, String value) {
+            if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
+                keep(path, value);
+                return false;
+            }
+            set(path, value);
+            return true;
+        }
+
+        /** Creates an object or replaces it by null, as needed. Passes on the state that its members are compared with. */
+        void enter(String path, JsonNode before, JsonNode after, Consumer<JsonNode> members) {
+            if (after.isNull()) {
+                replace(path, before, "null");
+            } else if (path.isEmpty() || before.isObject() && StoredForm.isObject(stored, path)) {
+                members.accept(before);
+            } else if (before.isObject() && stored.get(path).isEmpty()) {
+                keep(path, Document.BRANCH);
+                members.accept(before);
+            } else if (!before.isObject() || !Jackson.text(before).equals(Jackson.text(after))) {
+                // The object is new, or another class has stored it whole.
+                set(path, Document.BRANCH);
+                members.accept(MissingNode.getInstance());
+            }
+        }
+
+        /** Defaults come last, so that the parent of a real change is no default. */
+        Document finish() {
+            defaults.forEach((path, value) -> changed = changed.setDefault(path, value));
+            return changed;
         }
     }
 
     /** A value that is replaced whole; the later change wins. */
-    enum Whole implements Shape {
-        VALUE;
-
+    record Value(JavaType type) implements Shape {
         @Override
         public void write(Edit edit, String path, JsonNode before, JsonNode after) {
             String text = Jackson.text(after);
-            if (before.isMissingNode() || !text.equals(Jackson.text(before))) {
-                edit.set(path, text);
+            if (edit.replace(path, before, text)) {
+                check(path, text);
             }
+        }
+
+        /** Refuses a value that would be read as another, such as a subclass with more fields. */
+        void check(String path, String text) {
+            String read;
+            try {
+                read = asThisClassWrites(text);
+            } catch (JacksonException e) {
+                read = "an error: " + e.getOriginalMessage();
+            }
+            if (!read.equals(text)) {
+                throw new IllegalArgumentException(
+                        String.format(Locale.ROOT, "%.200s = %.200s would be read as %.400s", path, text, read));
+            }
+        }
+
+        /** Another class or language may have written a value with other fields, or 1 for 1.0. */
+        String asThisClassWrites(String text) {
+            Object value = Jackson.MAPPER.readValue(text, type);
+            return Jackson.text(Jackson.MAPPER.writerFor(type).valueToTree(value));
         }
     }
 
@@ -74,7 +129,11 @@ sealed interface Shape {
             if (!StoredForm.isCount(value)) {
                 throw new IllegalArgumentException(path + " = " + value + "; allowed for a sum: a whole number");
             }
-            return Jackson.NODES.numberNode(StoredForm.count(value));
+            BigInteger total = StoredForm.count(value);
+            // A merge cannot refuse concurrent adds that pass the end of an int.
+            return isInt && total.bitLength() >= Integer.SIZE
+                    ? Jackson.NODES.numberNode(total.signum() > 0 ? Integer.MAX_VALUE : Integer.MIN_VALUE)
+                    : Jackson.NODES.numberNode(total);
         }
 
         @Override
@@ -119,12 +178,12 @@ sealed interface Shape {
 
         @Override
         public void write(Edit edit, String path, JsonNode before, JsonNode after) {
-            if (edit.enter(path, before, after)) {
+            edit.enter(path, before, after, old -> {
                 for (Field field : fields) {
                     String name = field.name;
-                    field.shape.write(edit, Document.path(path, name), before.path(name), after.path(name));
+                    field.shape.write(edit, Document.path(path, name), old.path(name), after.path(name));
                 }
-            }
+            });
         }
 
         @Override
@@ -154,11 +213,10 @@ sealed interface Shape {
 
         @Override
         public void write(Edit edit, String path, JsonNode before, JsonNode after) {
-            if (edit.enter(path, before, after)) {
-                before.propertyNames().stream().filter(key -> !after.has(key)).forEach(key -> edit.remove(path, key));
-                after.forEachEntry(
-                        (key, value) -> values.write(edit, Document.path(path, key), before.path(key), value));
-            }
+            edit.enter(path, before, after, old -> {
+                old.propertyNames().stream().filter(key -> !after.has(key)).forEach(key -> edit.remove(path, key));
+                after.forEachEntry((key, value) -> values.write(edit, Document.path(path, key), old.path(key), value));
+            });
         }
 
         @Override
@@ -168,36 +226,43 @@ sealed interface Shape {
     }
 
     /** A set. Each element is a whole value. */
-    record Elements(JavaType type) implements Shape {
+    record Elements(Value element) implements Shape {
+        /** A set has lost its marker if a delete was concurrent with an update of it. */
+        @Override
+        public JsonNode read(Document stored, String path, JsonNode initial) {
+            return StoredForm.isSet(stored, path) || StoredForm.isObject(stored, path)
+                    ? Jackson.NODES.rawValueNode(new RawValue("[" + String.join(",", stored.children(path)) + "]"))
+                    : StoredForm.read(stored, path, initial);
+        }
+
         @Override
         public void write(Edit edit, String path, JsonNode before, JsonNode after) {
             if (after.isNull()) {
-                Whole.VALUE.write(edit, path, before, after);
+                edit.replace(path, before, "null");
                 return;
             }
             Set<String> old = texts(before);
             Set<String> wanted = texts(after);
             if (before.isArray() && old.equals(wanted)) {
+                edit.keep(path, StoredForm.SET);
                 return;
             }
             if (StoredForm.isAbsent(before) || !StoredForm.isSet(edit.stored, path)) {
                 edit.set(path, StoredForm.SET);
             } else {
                 edit.stored.children(path).stream()
-                        .filter(name -> !wanted.contains(name) && !wanted.contains(asThisClassWrites(name)))
+                        .filter(name -> !wanted.contains(name) && !wanted.contains(element.asThisClassWrites(name)))
                         .forEach(name -> edit.remove(path, name));
                 wanted.removeAll(old);
             }
-            wanted.forEach(element -> edit.changed = StoredForm.addElement(edit.changed, path, element));
-        }
-
-        /** Another class or language may have written an element with other fields, or 1 for 1.0. */
-        private String asThisClassWrites(String element) {
-            return Jackson.text(Jackson.MAPPER.valueToTree(Jackson.MAPPER.readValue(element, type)));
+            for (String text : wanted) {
+                element.check(path, text);
+                edit.changed = StoredForm.addElement(edit.changed, path, text);
+            }
         }
 
         private static Set<String> texts(JsonNode elements) {
-            Set<String> texts = new TreeSet<>();
+            Set<String> texts = new LinkedHashSet<>();
             elements.forEach(element -> texts.add(Jackson.text(element)));
             return texts;
         }

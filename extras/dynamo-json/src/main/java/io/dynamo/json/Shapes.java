@@ -5,13 +5,23 @@ import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.net.URL;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Currency;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
+import java.util.stream.Stream;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
@@ -31,10 +41,25 @@ final class Shapes {
             BigInteger.class,
             BigDecimal.class,
             UUID.class,
-            URI.class);
+            URI.class,
+            URL.class,
+            Locale.class,
+            Currency.class,
+            TimeZone.class,
+            Charset.class,
+            Date.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class);
 
-    /** A record class, and whether it lies inside a value that is replaced whole. */
-    private record Use(JavaType type, boolean isInsideValue) {}
+    /** Says where a type is used: in a part that merges, in an element of a list or set, or in a {@link Whole}. */
+    private enum Place {
+        MERGED,
+        ELEMENT,
+        WHOLE
+    }
+
+    private record Use(JavaType type, Place place) {}
 
     // Ends the descent into a record that contains itself.
     private final Map<Use, Shape> records = new HashMap<>();
@@ -42,30 +67,58 @@ final class Shapes {
     private Shapes() {}
 
     static Shape of(Class<? extends Record> type) {
-        return new Shapes().of(Jackson.MAPPER.constructType(type), type.getSimpleName(), false);
+        Use use = new Use(Jackson.MAPPER.constructType(type), isWhole(type) ? Place.WHOLE : Place.MERGED);
+        return new Shapes().fields(use, type.getSimpleName());
     }
 
-    private Shape of(JavaType type, String field, boolean isInsideValue) {
+    static boolean isWhole(Class<?> type) {
+        return type.isAnnotationPresent(Whole.class)
+                || Stream.of(type.getInterfaces()).anyMatch(Shapes::isWhole);
+    }
+
+    static String storedName(RecordComponent field) {
+        StoredAs name = field.getAnnotation(StoredAs.class);
+        return name == null ? field.getName() : name.value();
+    }
+
+    private Shape of(JavaType type, String field, Place outer) {
+        Place place = isWhole(type.getRawClass()) ? Place.WHOLE : outer;
+        JavaType key = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
+        Jackson.checkOrder(field, type, key == null || key.isTypeOrSubTypeOf(Comparable.class));
+        // The parts of a whole value are checked as well.
+        Shape parts = parts(type, field, place);
+        return place == Place.WHOLE ? new Shape.Value(type) : parts;
+    }
+
+    private Shape parts(JavaType type, String field, Place place) {
+        Shape.Value value = new Shape.Value(type);
         if (isScalar(type)) {
-            return Shape.Whole.VALUE;
+            return value;
         }
         if (type.isRecordType()) {
-            return fields(new Use(type, isInsideValue), field);
+            return fields(new Use(type, place), field);
         }
         if (type.hasRawClass(Optional.class)) {
-            return of(type.getContentType(), field, isInsideValue);
+            return of(type.getContentType(), field, place);
         }
         if (isMap(type)) {
-            return new Shape.Entries(of(type.getContentType(), field, isInsideValue));
+            return new Shape.Entries(of(type.getContentType(), field, place));
         }
         if (type.isArrayType() || type.isCollectionLikeType() && isIn("java.util", type)) {
-            of(type.getContentType(), field, true);
-            return type.isTypeOrSubTypeOf(Set.class) ? new Shape.Elements(type.getContentType()) : Shape.Whole.VALUE;
+            of(type.getContentType(), field, place == Place.WHOLE ? place : Place.ELEMENT);
+            return type.isTypeOrSubTypeOf(Set.class)
+                    ? new Shape.Elements(new Shape.Value(type.getContentType()))
+                    : value;
         }
-        throw new IllegalArgumentException(
-                field + " has the type " + type.toCanonical()
-                        + ", which cannot be merged; allowed: primitives, String, BigInteger, BigDecimal, UUID, URI, java.time"
-                        + " and enums; records, arrays, List, Set and Optional of what is allowed; Map with keys of the first kind");
+        if (place != Place.WHOLE) {
+            throw new IllegalArgumentException(field + " has the type " + type.toCanonical()
+                    + ", which cannot be merged: mark the field or its type with @Whole to store it as one value");
+        }
+        if (type.getRawClass().isSealed()) {
+            Stream.of(type.getRawClass().getPermittedSubclasses())
+                    .forEach(each -> of(Jackson.MAPPER.constructType(each), field, place));
+        }
+        return value;
     }
 
     private Shape fields(Use use, String field) {
@@ -82,18 +135,26 @@ final class Shapes {
                     .getTypeFactory()
                     .resolveMemberType(component.getGenericType(), use.type.getBindings());
             boolean isSum = component.isAnnotationPresent(Sum.class);
-            if (isSum && use.isInsideValue) {
+            Place place = component.isAnnotationPresent(Whole.class) ? Place.WHOLE : use.place;
+            if (isSum && place != Place.MERGED) {
                 throw new IllegalArgumentException(
-                        name + " is a @Sum inside a list or set, whose elements do not merge: use a map");
+                        name
+                                + " is a @Sum inside a list, a set or a @Whole, whose parts do not merge: use a map or a record");
             }
-            Shape shape = isSum ? sum(type, name) : of(type, name, use.isInsideValue);
-            fields.add(new Shape.Field(component.getName(), shape, empty(type)));
+            Shape shape = isSum ? sum(type, name) : of(type, name, place);
+            String stored = storedName(component);
+            if (stored.isEmpty()
+                    || fields.stream().anyMatch(other -> other.name().equals(stored))) {
+                throw new IllegalArgumentException(name + " is stored as '" + stored + "'; allowed: a name of its own");
+            }
+            fields.add(new Shape.Field(stored, shape, empty(type)));
         }
         return record;
     }
 
     private static Shape sum(JavaType type, String field) {
         if (isMap(type)) {
+            Jackson.checkOrder(field, type, true);
             return new Shape.Entries(sum(type.getContentType(), field));
         }
         boolean isInt = type.hasRawClass(int.class) || type.hasRawClass(Integer.class);

@@ -14,7 +14,8 @@ import java.lang.annotation.Target;
  * to 0 both subtract what they have seen. Removing an entry of a map subtracts only once.
  *
  * <p>Limits: an update may set a {@code long} to at most 2<sup>53</sup> - 1 either way, which leaves room for concurrent
- * ones. If concurrent updates take an {@code int} out of its range, reads fail until it is declared {@code long}.
+ * ones. If concurrent updates take an {@code int} out of its range, it reads as the end of that range. The stored total stays
+ * exact: declare the field {@code long} to read it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

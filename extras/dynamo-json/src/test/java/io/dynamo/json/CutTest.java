@@ -2,7 +2,6 @@ package io.dynamo.json;
 
 import static io.dynamo.json.Player.inPlace;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -129,7 +128,7 @@ class CutTest {
     }
 
     @Test
-    void intSum_thatConcurrentUpdatesOverflow_failsToBeRead_untilItIsALong() {
+    void intSum_thatConcurrentUpdatesOverflow_readsAsTheLargestInt_andStaysExact() {
         record Small(@Sum int coins) {}
         cut();
 
@@ -137,9 +136,7 @@ class CutTest {
             cluster.await(records(node, new Small(0)).update("k", s -> new Small(2_000_000_000), ALONE), LIMIT);
         }
 
-        assertThatIllegalStateException()
-                .isThrownBy(() -> merged(new Small(0)))
-                .withMessageContainingAll("players/k", "coins", "4000000000");
+        assertThat(merged(new Small(0)).coins).isEqualTo(Integer.MAX_VALUE);
         assertThat(merged(Player.NEW).coins()).isEqualTo(4_000_000_000L);
     }
 

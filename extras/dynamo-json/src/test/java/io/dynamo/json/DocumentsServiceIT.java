@@ -116,7 +116,8 @@ class DocumentsServiceIT {
         players.update("bob", p -> p.plus(1));
 
         assertThat(patch("players", "bob", at("/badges").setAddElement("\"c\"")))
-                .isEqualTo("{'badges':['b','c'],'coins':11,'homes':{'main':{'city':'Pisa','floor':2}}}");
+                .isEqualTo(
+                        "{'badges':['b','c'],'coins':11,'homes':{'main':{'city':'Pisa','floor':2,'street':null}},'items':{},'name':'nobody'}");
     }
 
     @Test
@@ -130,7 +131,7 @@ class DocumentsServiceIT {
     @Test
     void increments_concurrentWithJavaAdds_allCount() {
         Counters likes = Counters.open(node, "likes");
-        List<CompletableFuture<Void>> adds = new ArrayList<>();
+        List<CompletableFuture<Long>> adds = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             adds.add(likes.async().add("k", 1).toCompletableFuture());
             patch("likes", "k", at("/count").setIncrement(1));

@@ -20,9 +20,10 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,13 +181,22 @@ class RecordMapperTest {
     static Stream<Arguments> refused() {
         record Pet(Runnable trick) {}
         record Nested(Map<String, List<Pet>> pets) {}
-        record Mutable(Date born) {}
+        record Recent(LinkedHashSet<String> seen) {}
+        record Steps(List<LinkedHashMap<String, String>> steps) {}
+        record Board(SortedSet<Address> best) {}
+        record Frozen(@Whole Player player) {}
+        record Twice(String a, @StoredAs("a") String b) {}
         record Keys(Map<Address, String> byAddress) {}
         record Ratio(@Sum double ratio) {}
         record Listed(Player best, List<Player> team) {}
         return Stream.of(
                 Arguments.of(new Nested(Map.of()), "Nested.pets.trick has the type java.lang.Runnable"),
-                Arguments.of(new Mutable(null), "Mutable.born has the type java.util.Date"),
+                Arguments.of(
+                        new Recent(null), "Recent.seen is a java.util.LinkedHashSet<java.lang.String>, whose order"),
+                Arguments.of(new Steps(null), "Steps.steps is a java.util.LinkedHashMap"),
+                Arguments.of(new Board(null), "Board.best is a java.util.SortedSet"),
+                Arguments.of(new Frozen(null), "Frozen.player.coins is a @Sum inside"),
+                Arguments.of(new Twice("", ""), "Twice.b is stored as 'a'"),
                 Arguments.of(new Box<>(""), "Box.content has the type java.lang.Object"),
                 Arguments.of(new Keys(Map.of()), "Keys.byAddress has the type java.util.Map<"),
                 Arguments.of(new Ratio(0), "Ratio.ratio is a @Sum of double"),
@@ -215,7 +225,9 @@ class RecordMapperTest {
 
         assertThat(read(old, new Newer("?", "en", Map.of())))
                 .isEqualTo(new Newer(
-                        "?", "en", Map.of("a", new Place("Rome", 0, null, Set.of(), List.of(), Optional.empty()))));
+                        "nobody",
+                        "en",
+                        Map.of("a", new Place("Rome", 0, null, Set.of(), List.of(), Optional.empty()))));
     }
 
     @Test
@@ -274,7 +286,7 @@ class RecordMapperTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/coins, 1.5", "/coins, '\"7\"'", "/homes, 3", "/badges, {}"})
+    @CsvSource({"/coins, 1.5", "/coins, '\"7\"'", "/homes, 3", "/badges, 3"})
     void value_ofAnotherType_failsWithKeyAndField(String path, String value) {
         assertThatIllegalStateException()
                 .isThrownBy(() -> read(Document.EMPTY.set(path, value), Player.NEW))
@@ -291,7 +303,7 @@ class RecordMapperTest {
 
         assertThat(Json.of(document.set("/note", "no JSON")).replace('"', '\''))
                 .isEqualTo("{'badges':['a','b'],'coins':5,'homes':{'main':{'city':'Rome','street':null}},"
-                        + "'items':{'axe':2},'note':'no JSON'}");
+                        + "'items':{'axe':2},'name':'nobody','note':'no JSON'}");
     }
 
     @Test

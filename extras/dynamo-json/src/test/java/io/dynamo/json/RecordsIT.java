@@ -97,7 +97,7 @@ class RecordsIT {
     void counter_addsSubtractsAndExpires_andRefusesAnOverflow(String kind) {
         Counters likes = Counters.open(dynamo(kind), "counters");
         likes.add(kind, 3);
-        likes.add(kind, -5);
+        assertThat(likes.add(kind, -5)).isEqualTo(-2);
         assertThatIllegalArgumentException().isThrownBy(() -> likes.add(kind, Long.MIN_VALUE));
         assertThat(likes.get(kind)).isEqualTo(-2);
 
@@ -136,6 +136,44 @@ class RecordsIT {
         assertThat(players.async().getAll(keys).toCompletableFuture().join()).containsExactly(second, first);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void updateIfPresent_leavesAMissingOrDeletedKeyAlone(String kind) {
+        Records<Player> players = Records.open(dynamo(kind), "present", Player.NEW);
+        assertThat(players.updateIfPresent(kind, p -> p.plus(1))).isEmpty();
+        assertThat(players.get(kind)).isEmpty();
+
+        players.async().put(kind, Player.NEW.plus(2)).toCompletableFuture().join();
+        assertThat(players.updateIfPresent(kind, p -> p.plus(1))).contains(Player.NEW.plus(3));
+        players.delete(kind);
+
+        assertThat(players.async()
+                        .updateIfPresent(kind, p -> p.plus(1))
+                        .toCompletableFuture()
+                        .join())
+                .isEmpty();
+        assertThat(players.get(kind)).isEmpty();
+    }
+
+    @Test
+    void unreadableRecord_failsAloneInScanAndGetAll_andPutReplacesIt() {
+        record Other(int homes, @Sum long coins) {}
+        Records<Player> players = Records.open(client, "unreadable", Player.NEW);
+        Records.open(client, "unreadable", new Other(0, 0)).put("{a}1", new Other(1, 7));
+        players.put("{a}2", Player.NEW);
+
+        List<Map.Entry<String, Player>> scanned = players.scan("{a}").toList();
+        Map<String, Player> all = players.getAll(List.of("{a}1", "{a}2"));
+        players.put("{a}1", Player.NEW.plus(2));
+
+        assertThatThrownBy(scanned.get(0)::getValue).hasMessageContainingAll("unreadable/{a}1", "homes");
+        assertThat(scanned.get(1)).isEqualTo(Map.entry("{a}2", Player.NEW));
+        assertThat(all.keySet()).containsExactly("{a}1", "{a}2");
+        assertThatThrownBy(() -> all.get("{a}1")).hasMessageContaining("unreadable/{a}1");
+        assertThat(all.get("{a}2")).isEqualTo(Player.NEW);
+        assertThat(players.get("{a}1")).contains(Player.NEW.plus(2));
+    }
+
     @Test
     @Tag("deep")
     void likes_twoThousandThroughThreeNodesAndTwoClients_areTwoThousand() throws Exception {
@@ -145,7 +183,7 @@ class RecordsIT {
             writers.addAll(List.of(client, second));
             List<Callable<Object>> likes = IntStream.range(0, 2_000)
                     .mapToObj(i -> Counters.open(writers.get(i % writers.size()), "likes"))
-                    .map(counters -> Executors.callable(() -> counters.add("post-7", 1)))
+                    .map(counters -> Executors.callable((Runnable) () -> counters.add("post-7", 1)))
                     .toList();
 
             for (Future<Object> like : threads.invokeAll(likes)) {

@@ -33,21 +33,35 @@ class ReadmeTest {
     @Test
     void modelling_itsSnippets_areOneShortProgram_thatPrintsWhatItsCommentsSay() throws Exception {
         String page = document("docs/modelling.md");
-        String game = String.join("\n\n", Snippets.of(page).values());
+        Map<String, String> snippets = Snippets.of(page);
+        snippets.remove("releases");
+        String game = String.join("\n\n", snippets.values());
+
+        assertThat(game.lines().count()).isLessThan(100);
+        assertPrintsItsComments(page, game + "\nGame.main(new String[0]);");
+    }
+
+    @Test
+    void modelling_twoReleasesOfAClass_readEachOthersChanges() throws Exception {
+        String page = document("docs/modelling.md");
+
+        assertPrintsItsComments(page, Snippets.of(page).get("releases"));
+    }
+
+    private void assertPrintsItsComments(String page, String program) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = System.out;
 
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
-            new Snippets(directory, page).run("Modelling", game + "\nGame.main(new String[0]);");
+            new Snippets(directory, page).run("Modelling", program);
         } finally {
             System.setOut(out);
         }
 
-        assertThat(game.lines().count()).isLessThan(100);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .isNotEmpty()
-                .containsExactlyElementsOf(game.lines()
+                .containsExactlyElementsOf(program.lines()
                         .filter(line -> line.contains("println"))
                         .map(line -> line.substring(line.indexOf("// ") + 3))
                         .toList());

@@ -53,7 +53,8 @@ class NodeJsClientIT {
                 assertThat(reward("bob")).contains("before nothing");
                 players.update("bob", p -> new Player("Bob", p.coins() + 1, Set.of(), null));
                 assertThat(reward("bob"))
-                        .contains("before {'badges':[],'coins':6,'lastReward':{'game':'chess'},'name':'Bob'}");
+                        .contains(
+                                "before {'badges':[],'claim':null,'coins':6,'lastReward':{'game':'chess'},'name':'Bob'}");
             }
         }
     }

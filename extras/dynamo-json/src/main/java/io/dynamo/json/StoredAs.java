@@ -1,0 +1,16 @@
+package io.dynamo.json;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Keeps the stored name of a renamed field, so that the old and the new class read and write the same data. */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.RECORD_COMPONENT)
+public @interface StoredAs {
+    /** {@return the name in the stored record} */
+    String value();
+}
