@@ -33,6 +33,14 @@ groups:
           summary: "Deleted keys keep their space, because {{ $labels.target }} does not answer."
           runbook: docs/operations.md#dynamopurgingblocked
 
+      - alert: DynamoSettlingBlocked
+        expr: rate(dynamo_settling_blocked_total[30m]) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Records that are updated through node {{ $labels.node }} cannot drop their old writers."
+          runbook: docs/operations.md#dynamosettlingblocked
+
       - alert: DynamoPartitionsLost
         expr: dynamo_recovery_lost_total > 0
         labels: { severity: critical }

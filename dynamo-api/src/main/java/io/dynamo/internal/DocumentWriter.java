@@ -1,22 +1,24 @@
 package io.dynamo.internal;
 
-import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Document.Dot;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Stamps the documents of one store, and decides when they are settled (ADR 0045). Thread: any. */
+/** Remembers the last dot of each document of one store, and decides when they are settled (ADR 0045). Thread: any. */
 final class DocumentWriter {
-    private static final int SLOTS = 1 << 16;
+    private static final int KEYS_MAX = 1 << 16;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ABOVE_FLOOR_MILLIS = 30_000;
+    // How far a complete read is behind the clock with the default settings.
+    private static final long LAG_MILLIS = 130_000;
 
     private final Stores stores;
-    // The last dot of each key, by its hash. A document never has the dot of another key, so a collision costs an
-    // actor.
-    private @Nullable Dot @Nullable [] dots;
-    // How far behind the clock the last complete read was complete.
-    private volatile long lagMillis;
+    // The key that was used least recently comes first. Forgetting it costs an actor.
+    private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
+    private volatile long completeMillis;
     private volatile long pausedUntilNanos;
 
     DocumentWriter(Stores stores) {
@@ -24,33 +26,31 @@ final class DocumentWriter {
         this.pausedUntilNanos = stores.runtime.nanoTime();
     }
 
-    /** Applies the pending changes of a key, whose updates run one at a time. */
-    Document stamp(String key, Document document, WriteId write) {
-        int slot = key.hashCode() * 0x9E3779B9 >>> Integer.numberOfLeadingZeros(SLOTS - 1);
-        @Nullable Dot[] known = dots();
-        Document.Stamped stamped = document.stamp(write, write.epochMillis() - 30_000, known[slot]);
-        known[slot] = stamped.dot();
-        return stamped.document();
+    synchronized @Nullable Dot lastDot(String key) {
+        return dots.get(key);
     }
 
-    private synchronized @Nullable Dot[] dots() {
-        if (dots == null) {
-            dots = new Dot[SLOTS];
+    /** Replaces the last dot of a key, unless a later update has done so. */
+    synchronized void replaceDot(String key, @Nullable Dot expected, @Nullable Dot next) {
+        dots.compute(key, (same, known) -> known == null || known.equals(expected) ? next : known);
+        if (dots.size() > KEYS_MAX) {
+            dots.remove(dots.keySet().iterator().next());
         }
-        return dots;
     }
 
-    boolean shouldSettle(Document document) {
-        return stores.runtime.nanoTime() - pausedUntilNanos >= 0 && document.needsSettling(stores.millis() - lagMillis);
+    /** Returns the time at which a change would be stamped now. */
+    long nowMillis(long floorMillis) {
+        return Math.max(stores.millis(), floorMillis + ABOVE_FLOOR_MILLIS);
     }
 
-    Document settle(Document document, long beforeMillis) {
-        lagMillis = stores.millis() - beforeMillis;
-        return document.settle(beforeMillis);
+    boolean shouldSettle(Document document, long floorMillis) {
+        boolean isPaused = stores.runtime.nanoTime() - pausedUntilNanos < 0;
+        return document.needsSettling(isPaused ? completeMillis : nowMillis(floorMillis) - LAG_MILLIS);
     }
 
-    /** Notes that a complete read has failed, so that the next updates do not wait for one. */
-    void pause() {
+    /** Notes how far a complete read came; 0 if it failed. For a second, only documents that this would help get another. */
+    void readUpTo(long beforeMillis) {
+        completeMillis = beforeMillis;
         pausedUntilNanos = stores.runtime.nanoTime() + PAUSE_NANOS;
     }
 }

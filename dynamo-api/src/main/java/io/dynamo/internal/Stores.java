@@ -2,6 +2,7 @@ package io.dynamo.internal;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
@@ -111,6 +112,11 @@ public final class Stores {
         return store instanceof TypedStore<?> typed
                 ? typed.stores.byName.apply(typed.name, StoreMode.UNDECIDED).generation()
                 : 0;
+    }
+
+    /** Returns whether a document is settled or stamped beyond the time of the cluster that has answered a read. */
+    public static boolean isAhead(Document document, ReadResult<?> read) {
+        return read instanceof TypedReadResult<?> typed && typed.isBehind(document);
     }
 
     /** Throws if a store cannot have this name. */

@@ -6,6 +6,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Trace;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.document.Document;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.Expiry;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the decoded values of a read, and merges siblings on demand (Dynamo §4.4). */
@@ -38,6 +40,12 @@ final class TypedReadResult<V> implements ReadResult<V> {
             }
         }
         this.values = Collections.unmodifiableList(decoded);
+    }
+
+    boolean isBehind(Document document) {
+        long soonMillis = store.documents.nowMillis(read.floorMillis()) + TimeUnit.MINUTES.toMillis(1);
+        return document.settledMillis() > read.floorMillis()
+                || document.settle(soonMillis).unsettled() > 0;
     }
 
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */

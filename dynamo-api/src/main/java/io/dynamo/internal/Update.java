@@ -8,6 +8,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.document.Document.Dot;
 import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.CompleteRead;
@@ -35,6 +36,10 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     private long pauseNanos = PAUSE_NANOS_FIRST;
     /** The last write that was sent. */
     private @Nullable Write write;
+    // The last dot of this writer, before and after the function ran.
+    private @Nullable Dot previous;
+    private @Nullable Dot dot;
+    private long sinceMillis;
 
     Update(TypedStore<V> typed, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(typed, Verb.UPDATE, key, options);
@@ -80,32 +85,47 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
         Optional<V> value = read.value();
         if (!(value.orElse(null) instanceof DocumentValue<?> grown)
-                || !typed.documents.shouldSettle(grown.document())) {
+                || !typed.documents.shouldSettle(grown.document(), siblings.floorMillis())) {
             return apply(siblings, read, value);
         }
         return new Step.Await<>(bytes.getComplete(key, timeForRequest() / 4), this::settle, failure -> {
-            typed.documents.pause();
+            typed.documents.readUpTo(0);
             return apply(siblings, read, value);
         });
     }
 
     private Step<Optional<V>> settle(CompleteRead complete) {
+        typed.documents.readUpTo(complete.beforeMillis());
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, complete.siblings());
-        Optional<V> settled =
-                withDocument(read.value(), document -> typed.documents.settle(document, complete.beforeMillis()));
+        Optional<V> settled = withDocument(read.value(), document -> document.settle(complete.beforeMillis()));
         return apply(complete.siblings(), read, settled);
     }
 
     private Step<Optional<V>> apply(Siblings siblings, TypedReadResult<V> read, Optional<V> old) {
         Optional<V> pending = Objects.requireNonNull(change.apply(old), "the function must not return null");
         WriteId id = stores.newWriteId();
-        Optional<V> changed = withDocument(pending, document -> typed.documents.stamp(key, document, id));
+        sinceMillis = 0;
+        Optional<V> changed = withDocument(pending, document -> stamp(document, id, siblings.floorMillis()));
         byte[] value = changed.map(typed::encode).orElse(null);
         if (isUnchanged(siblings, value)) {
             return new Step.Done<>(changed);
         }
         Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
-        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, 0), changed);
+        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, sinceMillis), changed);
+    }
+
+    private Document stamp(Document document, WriteId id, long floorMillis) {
+        previous = typed.documents.lastDot(key);
+        Document.Stamped stamped = document.stamp(id, floorMillis, previous);
+        dot = stamped.dot();
+        sinceMillis = stamped.sinceMillis();
+        return stamped.document();
+    }
+
+    private void replaceDot(@Nullable Dot expected, @Nullable Dot next) {
+        if (sinceMillis != 0) {
+            typed.documents.replaceDot(key, expected, next);
+        }
     }
 
     /** If the replicas disagree, the value may be the remains of a failed write, which too few of them have. */
@@ -127,11 +147,13 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     private Step<Optional<V>> write(Write next, Optional<V> changed) {
         long leftNanos = timeForRequest();
         write = next;
+        replaceDot(previous, dot);
         return send(next, leftNanos, result -> new Step.Done<>(changed), failure -> {
             if (unconfirmed != null) {
                 return repeat(next, changed, failure);
             }
             write = null;
+            replaceDot(dot, previous);
             if (!isWorthAnotherTry(failure)) {
                 throw failure;
             }
@@ -165,6 +187,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
 
     private boolean mayPass(DynamoException failure) {
         return failure instanceof QuorumException
+                || failure instanceof WriteIdException && sinceMillis != 0 && unconfirmed == null
                 || failure instanceof OverloadedException
                 || failure instanceof UnavailableException && !stores.isClosed;
     }

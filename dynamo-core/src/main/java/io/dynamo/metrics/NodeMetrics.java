@@ -87,6 +87,10 @@ public final class NodeMetrics implements MeterBinder {
         meters.counter("dynamo.siblings", "reads that found several versions", Figures::siblings);
         meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Figures::repairs);
         meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Figures::truncations);
+        meters.counter(
+                "dynamo.settling.blocked",
+                "times a document could not drop its old writers",
+                () -> node.core().floor().blockedReads());
     }
 
     private void hints(Meters meters) {

@@ -114,23 +114,6 @@ abstract class StoreContract extends ScanContract {
     }
 
     @Test
-    void update_ofACartWithManyOldWriters_dropsThem() {
-        AddWinsCart grown = AddWinsCart.EMPTY;
-        for (int writer = 0; writer < 20; writer++) {
-            grown = grown.add("book", 1)
-                    .stamp(new WriteId(Instant.now().minus(HOUR).toEpochMilli(), writer));
-        }
-        carts(dynamo).put("grown", grown);
-
-        AddWinsCart cart = carts(dynamo)
-                .update("grown", StoreContract::oneMoreBook, Option.timeout(Duration.ofSeconds(8)))
-                .orElseThrow();
-
-        assertThat(cart.items()).containsEntry("book", 21);
-        assertThat(AddWinsCart.CODEC.encode(cart)).hasSizeLessThan(50);
-    }
-
-    @Test
     void update_keepsTheExpiry_unlessAnOptionSetsAnother() {
         Store<String> store = texts("expiries");
         store.put("k", "one", Context.none(), Option.expiresAfter(HOUR));

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Keeps the time below which this node coordinates no change of a document. It never goes back (ADR 0046).
@@ -24,6 +25,7 @@ public final class Floor {
     private final long flightMillis;
     private final long lagMillis;
     private final Deque<Agreed> agreed = new ArrayDeque<>();
+    private final LongAdder blockedReads = new LongAdder();
     private long raisedNanos;
     private volatile long millis;
     private volatile long storedMillis;
@@ -62,9 +64,15 @@ public final class Floor {
         return completeMillis;
     }
 
-    /** Returns whether complete reads are minutes further behind this node's clock than usual. */
-    public boolean isOverdue() {
-        return runtime.wallMillis() - completeMillis > lagMillis + flightMillis + OVERDUE_MILLIS;
+    /** Counts a complete read as blocked if it has failed, or is minutes further behind this node's clock than usual. */
+    public void countRead(boolean hasFailed) {
+        if (hasFailed || runtime.wallMillis() - completeMillis > lagMillis + flightMillis + OVERDUE_MILLIS) {
+            blockedReads.increment();
+        }
+    }
+
+    public long blockedReads() {
+        return blockedReads.sum();
     }
 
     /** Adopts a floor if it is higher. Any later call repeats a write that has failed. */
@@ -91,16 +99,20 @@ public final class Floor {
      * @param lowestMillis the lowest floor that a member has stored
      * @param slowestMillis the time on the slowest clock
      * @param mayRise whether a complete read could succeed on every member
+     * @param isAlone whether this is the only member, so that no write is in a frame
      */
-    public void round(long lowestMillis, long slowestMillis, boolean mayRise) {
+    public void round(long lowestMillis, long slowestMillis, boolean mayRise, boolean isAlone) {
         long now = runtime.nanoTime();
         if (lowestMillis > (agreed.isEmpty() ? completeMillis : agreed.getLast().millis())) {
             agreed.add(new Agreed(lowestMillis, now + TimeUnit.MILLISECONDS.toNanos(flightMillis)));
         }
-        while (!agreed.isEmpty() && now - agreed.getFirst().completeNanos() >= 0) {
+        while (!agreed.isEmpty() && (isAlone || now - agreed.getFirst().completeNanos() >= 0)) {
             completeMillis = agreed.remove().millis();
         }
-        boolean isDue = lowestMillis >= millis && TimeUnit.NANOSECONDS.toMillis(now - raisedNanos) >= STEP_MILLIS;
+        // A program that opens its node for a moment would never wait for a whole step.
+        boolean isAwaited = blockedReads() > 0 && slowestMillis - lagMillis >= millis + STEP_MILLIS;
+        boolean isDue = lowestMillis >= millis
+                && (isAwaited || TimeUnit.NANOSECONDS.toMillis(now - raisedNanos) >= STEP_MILLIS);
         // At half speed, clocks that were set back catch up with the floor.
         raise(mayRise && isDue ? Math.max(millis + STEP_MILLIS / 2, slowestMillis - lagMillis) : millis);
     }

@@ -8,6 +8,7 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.Document;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
@@ -96,14 +97,12 @@ final class NodeByteStore implements ByteStore {
         byte[] keyBytes = bytes(key);
         checkMode();
         long generation = node.stores().generation(store);
-        NodeSettings.Requests limits = settings.requests();
-        // A write may be sent while its id is within the retention, may take as long again, and may then wait in a
-        // frame.
-        Duration longest =
-                limits.idTtl().multipliedBy(2).plus(limits.messageLifetime()).plus(limits.clockSkewMax());
-        long beforeMillis = Math.max(0, node.routing().slowestMillis(node.runtime()) - longest.toMillis());
+        long beforeMillis = node.floor().completeMillis();
         return converted(
-                node.getComplete(store, keyBytes, leftNanos),
+                node.getComplete(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
+                    node.floor().countRead(failure != null);
+                    node.membership().advanceFloor();
+                }),
                 read -> new CompleteRead(siblings(generation, keyBytes, read), beforeMillis),
                 () -> {});
     }
@@ -163,8 +162,10 @@ final class NodeByteStore implements ByteStore {
     private void check(String key, Write write) {
         int valueMax = settings.limits().valueBytesMax();
         if (write.value() != null && write.value().length > valueMax) {
+            String obstacle = Document.isEncoded(write.value()) ? node.routing().obstacle() : "";
             throw new IllegalArgumentException("the value of " + store + "/" + key + " has " + write.value().length
-                    + " bytes; limits.value is " + valueMax + " bytes");
+                    + " bytes; limits.value is " + valueMax + " bytes"
+                    + (obstacle.isEmpty() ? "" : "; a document cannot drop its old writers while " + obstacle));
         }
         if (write.attempt() == Attempt.ANONYMOUS) {
             return;

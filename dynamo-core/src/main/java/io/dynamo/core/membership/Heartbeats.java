@@ -71,7 +71,8 @@ final class Heartbeats {
                 mayRise &= link.floor().mayRise();
             }
         }
-        services.floor().round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise);
+        services.floor()
+                .round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise, routing.members().length == 1);
     }
 
     /** Returns whether a frame may be older than {@code message.lifetime}. */

@@ -189,7 +189,7 @@ public final class Membership {
         boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
             services.control().execute(gossip::round);
-            services.control().execute(() -> heartbeats.advanceFloor(routing(), links.values()));
+            advanceFloor();
             callSeeds();
         }
         long now = services.runtime().nanoTime();
@@ -215,6 +215,11 @@ public final class Membership {
         }
         roundDueNanos = now + ROUND_NANOS;
         services.runtime().schedule(ROUND_NANOS, this::sendHeartbeats);
+    }
+
+    /** Raises the floor if that is due. */
+    public void advanceFloor() {
+        services.control().execute(() -> heartbeats.advanceFloor(routing(), links.values()));
     }
 
     private void probe(PeerLink link) {

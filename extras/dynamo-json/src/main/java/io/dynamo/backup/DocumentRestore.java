@@ -18,6 +18,9 @@ final class DocumentRestore {
 
     /** Returns the merged siblings; empty unless all are documents. */
     static Optional<Document> merge(List<SavedKey.Value> values) {
+        if (!values.stream().allMatch(value -> Document.isEncoded(value.bytes().array()))) {
+            return Optional.empty();
+        }
         try {
             return values.stream()
                     .map(value -> Document.CODEC.decode(value.bytes().array()))

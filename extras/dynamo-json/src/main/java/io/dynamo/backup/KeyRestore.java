@@ -11,6 +11,7 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
+import io.dynamo.internal.Stores;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +38,8 @@ final class KeyRestore {
     private @Nullable WriteId unknown;
     private Effect effect = Effect.EQUAL;
     private @Nullable DocumentRestore change;
+    // The saved bytes would claim to have seen changes that this cluster has yet to make (ADR 0049).
+    private boolean isAhead;
     private boolean isWritten;
     private long foundBytes;
 
@@ -71,7 +74,13 @@ final class KeyRestore {
         }
         return seen != null
                 ? write(seen)
-                : store().get(wanted.key()).thenCompose(read -> decide(SavedKey.values(read), read.context()));
+                : store().get(wanted.key()).thenCompose(read -> {
+                    isAhead = target.documents != null
+                            && DocumentRestore.merge(wanted.values())
+                                    .filter(saved -> Stores.isAhead(saved, read))
+                                    .isPresent();
+                    return decide(SavedKey.values(read), read.context());
+                });
     }
 
     private AsyncStore<byte[]> store() {
@@ -125,6 +134,9 @@ final class KeyRestore {
             return DONE;
         }
         wanted.check(target.limits);
+        if (isAhead) {
+            change = new DocumentRestore();
+        }
         effect = found.isEmpty() ? Effect.CREATED : wanted.values().isEmpty() ? Effect.DELETED : Effect.REPLACED;
         seen = context;
         unwritten.addAll(wanted.values());
@@ -147,6 +159,11 @@ final class KeyRestore {
                 .exceptionallyCompose(failure -> {
                     if (!isRefusal(failure.getCause()) && !(failure.getCause() instanceof ValueException)) {
                         return CompletableFuture.failedStage(failure);
+                    }
+                    if (isAhead) {
+                        throw new IllegalArgumentException(
+                                "its document is ahead of this cluster's time, and cannot be written as a change: "
+                                        + failure.getCause());
                     }
                     change = null;
                     unknown = null;

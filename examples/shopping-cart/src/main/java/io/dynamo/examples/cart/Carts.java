@@ -8,6 +8,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.dashboard.http.Problem;
@@ -94,8 +95,16 @@ final class Carts {
     }
 
     private CartView change(long start, String id, Optional<CartContext> seen, UnaryOperator<AddWinsCart> change) {
-        CartContext written =
-                seen.isPresent() ? putOn(id, seen.get(), change, left(start)) : update(id, change, left(start));
+        CartContext written;
+        try {
+            written = seen.isPresent() ? putOn(id, seen.get(), change, left(start)) : update(id, change, left(start));
+        } catch (WriteIdException e) {
+            if (e.outcome() != Outcome.NOT_APPLIED) {
+                throw e;
+            }
+            // This clock is behind the cluster's time, which an update learns from its read.
+            written = update(id, change, left(start));
+        }
         try {
             if (written.cart().document().needsSettling(System.currentTimeMillis() - SETTLE_AFTER_MILLIS)) {
                 // Only an update drops what a cart remembers of old writers.

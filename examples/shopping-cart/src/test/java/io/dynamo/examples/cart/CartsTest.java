@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Trace;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.dashboard.http.ProblemException;
@@ -49,6 +51,7 @@ class CartsTest {
     private final List<String> calls = new ArrayList<>();
     private final CompletableFuture<Optional<AddWinsCart>> updated = new CompletableFuture<>();
     private @Nullable ValueException unreadable;
+    private boolean isClockBehind;
     private long nanos = 5;
     private final Carts carts = new Carts(store(), TIMEOUT, () -> nanos);
 
@@ -57,6 +60,14 @@ class CartsTest {
         updated.complete(Optional.of(AddWinsCart.EMPTY));
         carts.remove("x", "pen", Optional.empty());
         assertThat(calls).containsExactly("get 900", "update 500", "get 100");
+    }
+
+    @Test
+    void add_byAClockThatIsBehind_fallsBackToAnUpdate() {
+        isClockBehind = true;
+        updated.complete(Optional.of(AddWinsCart.EMPTY));
+        carts.add("x", "pen", 1, Optional.of(new CartContext(Context.none(), AddWinsCart.EMPTY)));
+        assertThat(calls).containsExactly("put 900", "update 500", "get 100");
     }
 
     @Test
@@ -117,6 +128,9 @@ class CartsTest {
                 return async;
             }
             note(method.getName(), arguments);
+            if (isClockBehind && method.getName().equals("put")) {
+                throw new WriteIdException("too old", Outcome.NOT_APPLIED, new WriteId(1, 1));
+            }
             if (unreadable != null && method.getName().equals("get")) {
                 throw unreadable;
             }

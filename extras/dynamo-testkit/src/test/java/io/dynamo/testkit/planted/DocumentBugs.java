@@ -29,9 +29,9 @@ final class DocumentBugs {
                     .in("CompleteReadRequest", "askedNext : asked)", "asked : askedNext)")
                     .failsTest("SettlingTest", "addInAHint_thatIsHandedOffDuringTheRead_survivesSettling"),
             named("a complete read does not allow for writes that are under way")
-                    .in("NodeByteStore", " - longest.toMillis()", "")
-                    .failsTest("SettlingTest", "updateThatIsStillUnderWay_survivesSettling"),
+                    .in("Floor", " + TimeUnit.MILLISECONDS.toNanos(flightMillis)", "")
+                    .failsTest("FloorTest", "completeRead_waitsForEveryMembersFloor_andForWritesInFlight"),
             named("a complete read trusts its own clock")
-                    .in("NodeByteStore", "node.routing().slowestMillis(node.runtime())", "node.runtime().wallMillis()")
+                    .in("NodeByteStore", "node.floor().completeMillis()", "node.runtime().wallMillis()")
                     .failsTest("SettlingTest", "updateThroughANodeWhoseClockIsAhead_settlesNoRecentChange"));
 }

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Shows that documents stay small, and that settling loses no update, wherever it is stored (ADR 0045, 0046). */
 class SettlingTest {
     private static final String KEY = "k";
-    private static final Duration SETTLED = Duration.ofSeconds(75);
-    // Nothing repairs by itself, and a read is complete up to 10 s before it.
+    private static final Duration SETTLED = Duration.ofSeconds(135);
+    // Nothing repairs by itself, and the floor is at least 10 s behind the clocks.
     private static final String[] SETTINGS = {
         "anti-entropy.interval",
         "off",
@@ -65,8 +65,7 @@ class SettlingTest {
                         old -> {
                             Document document = old.orElse(Document.EMPTY);
                             for (int i = 0; i < 20; i++) {
-                                document = document.set("/x", "0")
-                                        .remove("/x")
+                                document = (i % 2 == 0 ? document.set("/x", "0") : document.remove("/x"))
                                         .stamp(new WriteId(
                                                 cluster.core(node).runtime().wallMillis(), i));
                             }
@@ -100,6 +99,8 @@ class SettlingTest {
             add(cluster, fallback, 1, Option.r(1), Option.w(1));
             cluster.network.heal();
             cluster.network.lose(sent -> sent.touches(fallback) && !sent.touches(other));
+            // The floor does not rise by itself during a cut.
+            cluster.core(other).floor().raise(cluster.core(other).runtime().wallMillis() + 1);
             cluster.time.run(SETTLED);
 
             assertThat(bytes(add(cluster, other, 2))).isLessThan(50);
@@ -210,6 +211,18 @@ class SettlingTest {
     }
 
     @Test
+    void counter_ofANodeThatIsOpenedForEachAdd_staysSmall() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            for (int i = 1; i <= 40; i++) {
+                assertThat(add(cluster, "a", 1).unsettled()).isLessThan(22);
+                cluster.stop("a");
+                cluster.time.run(Duration.ofHours(1));
+                cluster.start("a");
+            }
+        }
+    }
+
+    @Test
     @Tag("deep")
     @Tag("nightly")
     void counter_throughManyRestarts_staysSmall() {
@@ -218,12 +231,12 @@ class SettlingTest {
             for (int i = 1; i <= restarts; i++) {
                 String node = Character.toString('a' + i % 3);
                 cluster.restart(node);
-                cluster.time.run(Duration.ofSeconds(10));
+                cluster.time.run(Duration.ofSeconds(35));
 
                 Document counter = add(cluster, node, 1);
 
                 assertThat(counter.sum("/n")).isEqualTo(i);
-                // 13 writers of the last 130 s and 17 older ones, of 18 bytes each.
+                // 4 writers of the last 130 s and 17 older ones, of 20 bytes each.
                 assertThat(bytes(counter)).as("bytes after %d restarts", i).isLessThan(600);
             }
         }

@@ -1,0 +1,132 @@
+package io.dynamo.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Option;
+import io.dynamo.api.document.Document;
+import io.dynamo.testkit.sim.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Shows that wrong clocks neither lose an add nor end settling, with the default settings (ADR 0046). */
+@Tag("deep")
+class WrongClocksTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final SimulatedCluster cluster =
+            SimulatedCluster.start(1, 5, DynamoConfig.empty().with("cluster.partitions", 16));
+    private final List<String> order =
+            cluster.open("a").inspect().place("likes", "post").preferenceList();
+    private final List<String> fallbacks = order.subList(3, 5);
+    private long acknowledged;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clocksSetBack_behindACut_loseNoAdd(boolean restarts) {
+        addUntilSettled();
+        cutOffFallbacks();
+        for (String id : fallbacks) {
+            cluster.jumpClock(id, HOUR.negated());
+        }
+        if (restarts) {
+            fallbacks.forEach(cluster::crash);
+            fallbacks.forEach(cluster::restart);
+            cluster.run(Duration.ofSeconds(40));
+        }
+
+        add(fallbacks.get(0));
+
+        assertAllAddsCount();
+    }
+
+    @Test
+    void allClocksSetBackTogether_loseNoAdd_andSettlingGoesOn() {
+        cluster.ids().forEach(id -> cluster.jumpClock(id, HOUR));
+        addUntilSettled();
+        cluster.ids().forEach(id -> cluster.jumpClock(id, HOUR.negated()));
+        cutOffFallbacks();
+
+        fallbacks.forEach(this::add);
+
+        assertAllAddsCount();
+        addUntilSettled();
+    }
+
+    @Test
+    void allClocksJumpAhead_underBusyWriters_refuseNoAdd() {
+        addThroughAll();
+        cluster.ids().forEach(id -> cluster.jumpClock(id, HOUR));
+
+        for (int second = 0; second < 40; second++) {
+            order.forEach(this::add);
+            cluster.run(Duration.ofSeconds(1));
+        }
+
+        assertAllAddsCount();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-30, 365})
+    void oneClockWasWrong_settlingResumes(int days) {
+        addUntilSettled();
+        cluster.jumpClock(order.get(1), Duration.ofDays(days));
+        for (int round = 0; round < 4; round++) {
+            addThroughAll();
+        }
+        cluster.jumpClock(order.get(1), Duration.ofDays(-days));
+
+        addUntilSettled();
+
+        assertAllAddsCount();
+    }
+
+    private void add(String id) {
+        Counters.open(cluster.open(id), "likes").add("post", 1);
+        acknowledged++;
+    }
+
+    /** Waits so long afterwards that each writer will need a new actor. */
+    private void addThroughAll() {
+        order.forEach(this::add);
+        cluster.run(Duration.ofSeconds(100));
+    }
+
+    private void addUntilSettled() {
+        long before = stored().settledMillis();
+        for (int round = 0; round < 8 && stored().settledMillis() == before; round++) {
+            addThroughAll();
+        }
+        assertThat(stored().settledMillis()).isGreaterThan(before);
+        assertThat(stored().unsettled()).isLessThan(17);
+    }
+
+    private Document stored() {
+        return cluster.open("a")
+                .store("likes", Document.CODEC, Document.RECONCILER)
+                .get("post")
+                .value()
+                .orElse(Document.EMPTY);
+    }
+
+    private void cutOffFallbacks() {
+        for (String owner : order.subList(0, 3)) {
+            for (String fallback : fallbacks) {
+                cluster.cut(owner, fallback);
+                cluster.cut(fallback, owner);
+            }
+        }
+        cluster.run(Duration.ofSeconds(10));
+    }
+
+    private void assertAllAddsCount() {
+        cluster.mendLinks();
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(Counters.open(cluster.open("a"), "likes").get("post", Option.r(3)))
+                .isEqualTo(acknowledged);
+    }
+}
