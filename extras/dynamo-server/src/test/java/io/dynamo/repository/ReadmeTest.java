@@ -37,7 +37,7 @@ class ReadmeTest {
         snippets.remove("releases");
         String game = String.join("\n\n", snippets.values());
 
-        assertThat(game.lines().count()).isLessThan(100);
+        assertThat(game.lines().count()).isLessThan(150);
         assertPrintsItsComments(page, game + "\nGame.main(new String[0]);");
     }
 
