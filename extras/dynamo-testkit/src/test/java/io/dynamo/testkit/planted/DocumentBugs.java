@@ -31,6 +31,12 @@ final class DocumentBugs {
             named("a complete read does not allow for writes that are under way")
                     .in("Floor", " + TimeUnit.MILLISECONDS.toNanos(flightMillis)", "")
                     .failsTest("FloorTest", "completeRead_waitsForEveryMembersFloor_andForWritesInFlight"),
+            named("a coordinator takes a change from below its floor")
+                    .in("Coordinator", "refuseBelowFloor(key, command);", "")
+                    .failsTest("FloorTest", "update_whenTheFloorLeapsBetweenReadAndWrite_runsAgain"),
+            named("a restart forgets the floor")
+                    .in("Floor", "meta.get(MetaKey.FLOOR)", "null")
+                    .failsTest("FloorTest", "floor_survivesARestart_andALostDisk"),
             named("a complete read trusts its own clock")
                     .in("NodeByteStore", "node.floor().completeMillis()", "node.runtime().wallMillis()")
                     .failsTest("SettlingTest", "updateThroughANodeWhoseClockIsAhead_settlesNoRecentChange"));
