@@ -68,7 +68,8 @@ public interface Store<V> {
     Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
     /**
-     * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives.
+     * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives. Of a
+     * {@link io.dynamo.api.document.Document}, a concurrent update keeps only what it has changed itself.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      */
@@ -76,6 +77,9 @@ public interface Store<V> {
 
     /**
      * Deletes the versions that the context covers. A concurrent write survives.
+     *
+     * <p>Of a document, a concurrent update keeps only what it has changed itself, if the context is the object that a
+     * read returned. With a token or the context of a write, an update that reaches the coordinator first keeps it all.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param context the context of the read that this delete builds on

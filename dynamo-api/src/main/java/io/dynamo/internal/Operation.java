@@ -198,14 +198,15 @@ class Operation<R> {
     final Write named(byte @Nullable [] value, Context seen, boolean isDocument) {
         Option.Id given = options.id();
         return given == null
-                ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS, 0)
+                ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS, 0, null)
                 : new Write(
                         value,
                         seen,
                         options.expiry(),
                         given.id(),
                         given.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST,
-                        isDocument ? given.id().epochMillis() : 0);
+                        isDocument ? given.id().epochMillis() : 0,
+                        null);
     }
 
     /** Sends a write. */

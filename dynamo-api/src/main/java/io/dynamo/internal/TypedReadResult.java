@@ -51,7 +51,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
     private ValueException failed(String what, Throwable cause) {
         List<byte[]> stored = read.values().stream().map(Sibling::value).toList();
-        return new ValueException(what + " key " + key, cause, read.context(), stored);
+        return new ValueException(what + " key " + key, cause, context(), stored);
     }
 
     @Override
@@ -110,7 +110,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     @Override
     public Context context() {
-        return read.context();
+        return DocumentContext.of(read);
     }
 
     @Override

@@ -11,9 +11,12 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Scanned;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.spi.RequestOptions;
 import io.dynamo.spi.RequestOptions.Verb;
 import java.util.Collection;
@@ -136,9 +139,29 @@ final class TypedStore<V> implements Store<V> {
         Operation<WriteResult> write = operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
         byte[] encoded = value == null ? null : encode(value);
         return new Call<>(
-                write,
-                () -> Operation.sendOnce(
-                        write, write.named(encoded, context, value instanceof DocumentValue), write.timeoutNanos));
+                write, () -> Operation.sendOnce(write, named(write, value, encoded, context), write.timeoutNanos));
+    }
+
+    /** Returns the write of an operation. A delete clears the documents that its context has seen (ADR 0045). */
+    private Write named(Operation<?> operation, @Nullable V value, byte @Nullable [] encoded, Context context) {
+        Siblings read = context instanceof DocumentContext seen ? seen.read : null;
+        Write write = operation.named(encoded, read == null ? context : read.context(), value instanceof DocumentValue);
+        if (value != null || read == null) {
+            return write;
+        }
+        return Remains.seenBy(read)
+                .map(seen -> {
+                    // Only operations that take turns may share an actor. A retry may have read more, so the id is a
+                    // new one.
+                    boolean isInTurn = operation instanceof QueuedOperation;
+                    Document.Dot previous = isInTurn ? documents.lastDot(operation.key) : null;
+                    Document.Stamped cleared = seen.clear().stamp(stores.newWriteId(), read.floorMillis(), previous);
+                    if (isInTurn) {
+                        documents.replaceDot(operation.key, previous, cleared.dot());
+                    }
+                    return write.leaving(cleared);
+                })
+                .orElse(write);
     }
 
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
@@ -152,7 +175,7 @@ final class TypedStore<V> implements Store<V> {
                         bytes.get(key, replace.options, replace.timeForRequest()),
                         read -> Operation.sendOnce(
                                 replace,
-                                replace.named(encoded, read.context(), value instanceof DocumentValue),
+                                named(replace, value, encoded, DocumentContext.of(read)),
                                 replace.timeForRequest()))));
     }
 

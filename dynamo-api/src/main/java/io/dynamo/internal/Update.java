@@ -84,13 +84,13 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     private Step<Optional<V>> found(Siblings siblings) {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
         Optional<V> value = read.value();
-        if (!(value.orElse(null) instanceof DocumentValue<?> grown)
-                || !typed.documents.shouldSettle(grown.document(), siblings.floorMillis())) {
-            return apply(siblings, read, value);
+        Optional<Document> history = history(siblings, value);
+        if (history.isEmpty() || !typed.documents.shouldSettle(history.get(), siblings.floorMillis())) {
+            return apply(siblings, read, value, history);
         }
         return new Step.Await<>(bytes.getComplete(key, timeForRequest() / 4), this::settle, failure -> {
             typed.documents.readUpTo(0);
-            return apply(siblings, read, value);
+            return apply(siblings, read, value, history);
         });
     }
 
@@ -98,20 +98,37 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         typed.documents.readUpTo(complete.beforeMillis());
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, complete.siblings());
         Optional<V> settled = withDocument(read.value(), document -> document.settle(complete.beforeMillis()));
-        return apply(complete.siblings(), read, settled);
+        return apply(
+                complete.siblings(),
+                read,
+                settled,
+                history(complete.siblings(), settled).map(document -> document.settle(complete.beforeMillis())));
     }
 
-    private Step<Optional<V>> apply(Siblings siblings, TypedReadResult<V> read, Optional<V> old) {
+    /** Returns the document that the key has, or the remains of the one that it had. */
+    private Optional<Document> history(Siblings siblings, Optional<V> value) {
+        return value.orElse(null) instanceof DocumentValue<?> held
+                ? Optional.of(held.document())
+                : Remains.seenBy(siblings);
+    }
+
+    private Step<Optional<V>> apply(
+            Siblings siblings, TypedReadResult<V> read, Optional<V> old, Optional<Document> history) {
         Optional<V> pending = Objects.requireNonNull(change.apply(old), "the function must not return null");
         WriteId id = stores.newWriteId();
         sinceMillis = 0;
-        Optional<V> changed = withDocument(pending, document -> stamp(document, id, siblings.floorMillis()));
+        Optional<Document> cleared = history.map(Document::clear);
+        Optional<V> changed = withDocument(
+                pending, document -> stamp(cleared.map(document::after).orElse(document), id, siblings.floorMillis()));
         byte[] value = changed.map(typed::encode).orElse(null);
         if (isUnchanged(siblings, value)) {
             return new Step.Done<>(changed);
         }
+        byte[] remains = value == null && cleared.isPresent()
+                ? Document.CODEC.encode(stamp(cleared.get(), id, siblings.floorMillis()))
+                : null;
         Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
-        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, sinceMillis), changed);
+        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, sinceMillis, remains), changed);
     }
 
     private Document stamp(Document document, WriteId id, long floorMillis) {
@@ -128,11 +145,12 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         }
     }
 
-    /** If the replicas disagree, the value may be the remains of a failed write, which too few of them have. */
+    /** If the replicas disagree, the value may come from a failed write, which too few of them have. */
     private boolean isUnchanged(Siblings read, byte @Nullable [] value) {
         boolean isEqual = value == null
                 ? read.values().isEmpty()
                 : read.values().size() == 1
+                        && read.remains() == null
                         && options.expiry() == null
                         && Arrays.equals(value, read.values().get(0).value());
         return isEqual && read.isConverged();

@@ -4,6 +4,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.document.Document;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,7 @@ public interface ByteStore {
      * @param id the id under which it can be retried
      * @param attempt whether it may have been tried before
      * @param sinceMillis the write is refused if the coordinator's floor is above this time (ADR 0046); 0 for never
+     * @param remains for the delete of a document, the cleared document that its tombstone carries (ADR 0045); else null
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Write(
@@ -91,7 +93,8 @@ public interface ByteStore {
             @Nullable Expiry expiry,
             WriteId id,
             Attempt attempt,
-            long sinceMillis) {
+            long sinceMillis,
+            byte @Nullable [] remains) {
 
         /**
          * Returns the same write as a retry.
@@ -99,7 +102,13 @@ public interface ByteStore {
          * @return a write that any node may have applied already
          */
         public Write again() {
-            return new Write(value, seen, expiry, id, Attempt.RETRY_ELSEWHERE, sinceMillis);
+            return new Write(value, seen, expiry, id, Attempt.RETRY_ELSEWHERE, sinceMillis, remains);
+        }
+
+        /** {@return this delete, with a cleared document as its remains} */
+        public Write leaving(Document.Stamped cleared) {
+            return new Write(
+                    null, seen, expiry, id, attempt, cleared.sinceMillis(), Document.CODEC.encode(cleared.document()));
         }
     }
 
@@ -145,7 +154,9 @@ public interface ByteStore {
      * @param answered the nodes whose answers were merged
      * @param trace the steps of the read, if asked for
      * @param floorMillis the time above which a change of a document must be stamped (ADR 0046)
+     * @param remains the merged remains of deleted documents, which the values already reflect; null if there are none
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Siblings(
             List<Sibling> values,
             Context context,
@@ -153,7 +164,8 @@ public interface ByteStore {
             boolean sessionExpired,
             List<String> answered,
             Trace trace,
-            long floorMillis) {}
+            long floorMillis,
+            byte @Nullable [] remains) {}
 
     /**
      * A key that a scan has found.

@@ -102,6 +102,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                     .setStore(store)
                     .setMode(mode)
                     .setKey(key)
+                    .setRemains(ApiMapper.remains(write.remains()))
                     .setSeen(ApiMapper.seen(write.seen()))
                     .setOptions(OptionMapper.write(options, null).toBuilder().setSinceMillis(write.sinceMillis()))
                     .build();

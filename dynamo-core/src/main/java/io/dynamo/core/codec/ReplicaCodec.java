@@ -190,8 +190,8 @@ final class ReplicaCodec {
                 .setDurable(put.quorum().durable())
                 .setExpiresAfterMillis(write.expiry().afterMillis())
                 .setExpiresAtMillis(write.expiry().atMillis());
-        byte[] value = write.value();
-        return value == null ? out.setTombstone(true) : out.setValue(wrap(value));
+        byte[] value = write.value() == null ? write.remains() : write.value();
+        return (value == null ? out : out.setValue(wrap(value))).setTombstone(write.value() == null);
     }
 
     private static CoordinatePutRequest decode(Wire.CoordinatePutRequest in) {
@@ -204,7 +204,8 @@ final class ReplicaCodec {
                 new Expiry(in.getExpiresAfterMillis(), in.getExpiresAtMillis()),
                 in.getReadFirst() ? Attempt.RETRY_ELSEWHERE : in.getFirst() ? Attempt.FIRST : Attempt.RETRY,
                 in.getRestored(),
-                in.getSinceMillis());
+                in.getSinceMillis(),
+                in.getTombstone() && !in.getValue().isEmpty() ? in.getValue().toByteArray() : null);
         return new CoordinatePutRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),

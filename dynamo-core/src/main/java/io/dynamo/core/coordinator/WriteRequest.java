@@ -6,6 +6,7 @@ import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordPolicy;
@@ -14,17 +15,21 @@ import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Slice;
+import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -136,12 +141,33 @@ final class WriteRequest extends QuorumRequest {
     void begin() {
         syncing = chooseSyncReplica();
         Replica.Minted minted =
-                home.replica().mint(key, command, policy(), home.owners().role(key), this::localDone);
+                home.replica().mint(key, withRemains(), policy(), home.owners().role(key), this::localDone);
         forgotten = minted.forgotten();
         if (!forgotten.isEmpty()) {
             home.stats().truncated();
         }
         replicate(minted.dot(), minted.set());
+    }
+
+    /** Gives a delete that has only a token the remains of the documents that it replaces here (ADR 0045). */
+    private WriteCommand withRemains() {
+        if (command.value() != null || command.remains() != null) {
+            return command;
+        }
+        List<Version> seen = home.replica().peek(key).versions().stream()
+                .filter(version -> command.seen().contains(version.dot()))
+                .toList();
+        // Another coordinator of this write may hold other versions, and must not use the same actor for them.
+        WriteId id = new WriteId(command.id().epochMillis(), command.id().random() ^ (long) seen.hashCode() << 32);
+        byte[] remains = Remains.merge(seen.stream()
+                        .map(version -> version.isTombstone() ? version.remains() : version.content())
+                        .filter(Objects::nonNull)
+                        .map(Slice::bytes))
+                .map(document ->
+                        document.clear().stamp(id, home.floorMillis(), null).document())
+                .map(Document.CODEC::encode)
+                .orElse(null);
+        return command.leaving(Remains.within(store.restoreLimits().valueBytes(), remains));
     }
 
     /** Sends the version that an earlier attempt has minted, merged with the versions found, and mints nothing. */

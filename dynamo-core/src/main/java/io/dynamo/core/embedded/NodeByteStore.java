@@ -19,11 +19,13 @@ import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.Expiry;
 import io.dynamo.spi.RequestOptions;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread: any. */
 final class NodeByteStore implements ByteStore {
@@ -112,11 +115,12 @@ final class NodeByteStore implements ByteStore {
         StoreMode mode =
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
         VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
+        Document remains = visible.versions().size() == 1 && visible.hasValue() ? null : remains(visible);
         List<Sibling> values = new ArrayList<>(1);
         for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
             byte[] value = version.value();
             if (value != null) {
-                values.add(new Sibling(value, version.expiresAtMillis()));
+                values.add(new Sibling(Remains.applyTo(value, remains), version.expiresAtMillis()));
             }
         }
         Context context = tokens.context(
@@ -128,7 +132,16 @@ final class NodeByteStore implements ByteStore {
                 read.sessionExpired(),
                 read.answered(),
                 read.trace(),
-                node.floor().writersMillis());
+                node.floor().writersMillis(),
+                remains == null ? null : Document.CODEC.encode(remains));
+    }
+
+    private static @Nullable Document remains(VersionSet set) {
+        return Remains.merge(set.versions().stream()
+                        .map(Version::remains)
+                        .filter(Objects::nonNull)
+                        .map(Slice::bytes))
+                .orElse(null);
     }
 
     @Override
@@ -148,7 +161,8 @@ final class NodeByteStore implements ByteStore {
                 Objects.requireNonNullElse(write.expiry(), expiry),
                 write.attempt(),
                 options.restored(),
-                write.sinceMillis());
+                write.sinceMillis(),
+                Remains.within(settings.limits().valueBytesMax(), write.remains()));
         node.stores().use(store, expected);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
         return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {

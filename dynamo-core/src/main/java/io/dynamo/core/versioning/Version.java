@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp the hybrid-clock timestamp; used only by last-write-wins
  * @param expiresAtMillis the wall-clock time from which readers treat it as deleted; 0 for never
  * @param content the value's bytes; null for a tombstone
+ * @param remains the cleared document that a tombstone carries (ADR 0045); null for any other version
  */
 public record Version(
         Dot dot,
         long timestamp,
         long expiresAtMillis,
         WriteId writeId,
-        @Nullable Slice content) {
+        @Nullable Slice content,
+        @Nullable Slice remains) {
 
     /**
      * Creates a version from a whole array.
@@ -23,7 +25,7 @@ public record Version(
      * @param value the value's bytes, not to be changed; null for a tombstone
      */
     public Version(Dot dot, long timestamp, long expiresAtMillis, WriteId writeId, byte @Nullable [] value) {
-        this(dot, timestamp, expiresAtMillis, writeId, value == null ? null : Slice.of(value));
+        this(dot, timestamp, expiresAtMillis, writeId, value == null ? null : Slice.of(value), null);
     }
 
     /**
@@ -50,7 +52,7 @@ public record Version(
      * @return a tombstone with the same dot and timestamp
      */
     public Version asTombstone() {
-        return new Version(dot, timestamp, expiresAtMillis, writeId, (Slice) null);
+        return new Version(dot, timestamp, expiresAtMillis, writeId, null, null);
     }
 
     /** Returns whether this version was minted for a repeat of its write ({@link Dot#ofRepeat}). */

@@ -290,7 +290,7 @@ public final class VersionSet {
         for (int i = 0; i < bare.length; i++) {
             Version full = versions[i];
             bare[i] = full.isTombstone()
-                    ? full
+                    ? full.asTombstone()
                     : new Version(full.dot(), full.timestamp(), full.expiresAtMillis(), full.writeId(), new byte[0]);
         }
         return new VersionSet(context, bare);

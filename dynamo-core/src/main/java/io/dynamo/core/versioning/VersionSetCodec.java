@@ -8,13 +8,14 @@ import java.util.List;
  * Encodes causal contexts and version sets for disk and wire. Canonical: equal sets have equal bytes.
  *
  * <p>Format of a set: format number 1, context, number of versions, then of each version its dot, timestamp, expiry,
- * write id, and a tombstone flag or the value. The context lists the actors; dots refer to them by index.
+ * write id, and a kind with the value or the remains. The context lists the actors; dots refer to them by index.
  */
 public final class VersionSetCodec {
 
     private static final int FORMAT = 1;
     private static final int TOMBSTONE = 0;
     private static final int VALUE = 1;
+    private static final int REMAINS = 2;
 
     private VersionSetCodec() {}
 
@@ -48,11 +49,13 @@ public final class VersionSetCodec {
             out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
             out.varint(version.writeId().epochMillis()).u64(version.writeId().random());
-            Slice value = version.content();
+            Slice value = version.isTombstone() ? version.remains() : version.content();
             if (value == null) {
                 out.u8(TOMBSTONE);
             } else {
-                out.u8(VALUE).varint(value.length()).raw(value);
+                out.u8(version.isTombstone() ? REMAINS : VALUE)
+                        .varint(value.length())
+                        .raw(value);
             }
         }
     }
@@ -135,11 +138,12 @@ public final class VersionSetCodec {
         long expiresAtMillis = in.varint();
         WriteId id = new WriteId(in.varint(), in.u64());
         int kind = in.u8();
-        if (kind != TOMBSTONE && kind != VALUE) {
+        if (kind != TOMBSTONE && kind != VALUE && kind != REMAINS) {
             throw in.malformed("kind " + kind);
         }
         Slice value = kind == TOMBSTONE ? null : in.slice(in.count(1));
-        return new Version(dot, timestamp, expiresAtMillis, id, value);
+        return new Version(
+                dot, timestamp, expiresAtMillis, id, kind == VALUE ? value : null, kind == REMAINS ? value : null);
     }
 
     static ActorIndex writeContext(Bytes.Writer out, CausalContext context) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt whether an earlier attempt may have been applied, and where
  * @param restored whether the limits of a restore apply
  * @param sinceMillis see {@link io.dynamo.spi.ByteStore.Write#sinceMillis}
+ * @param remains see {@link Version#remains}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record WriteCommand(
@@ -29,7 +30,8 @@ public record WriteCommand(
         Expiry expiry,
         Attempt attempt,
         boolean restored,
-        long sinceMillis) {
+        long sinceMillis,
+        byte @Nullable [] remains) {
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** Describes an ordinary write. */
@@ -41,7 +43,7 @@ public record WriteCommand(
             byte @Nullable [] value,
             Expiry expiry,
             Attempt attempt) {
-        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false, 0);
+        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false, 0, null);
     }
 
     public NodeEvent.Operation operation() {
@@ -54,7 +56,12 @@ public record WriteCommand(
 
     /** Returns the same write as another attempt. */
     public WriteCommand as(Attempt other) {
-        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis);
+        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, other, restored, sinceMillis, remains);
+    }
+
+    /** Returns the same delete with other remains. */
+    public WriteCommand leaving(byte @Nullable [] other) {
+        return new WriteCommand(id, seen, blind, seenTimestamp, value, expiry, attempt, restored, sinceMillis, other);
     }
 
     /**
@@ -83,6 +90,8 @@ public record WriteCommand(
 
     /** Returns the version. Its expiry is fixed here for all replicas (traps T11). */
     public Version version(Dot dot, long timestamp, long bornMillis) {
-        return new Version(dot, timestamp, value == null ? 0 : expiry.endMillis(bornMillis), id, value);
+        return value == null
+                ? new Version(dot, timestamp, 0, id, null, remains == null ? null : Slice.of(remains))
+                : new Version(dot, timestamp, expiry.endMillis(bornMillis), id, value);
     }
 }

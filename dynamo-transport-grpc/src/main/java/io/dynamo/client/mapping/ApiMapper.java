@@ -21,6 +21,7 @@ import io.dynamo.spi.ByteStore.Siblings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts contexts, write ids, results and traces between the API and protobuf; {@link OptionMapper} converts options.
@@ -108,6 +109,7 @@ public final class ApiMapper {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
+                .setRemains(remains(read.remains()))
                 .setFloorMillis(read.floorMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
@@ -133,7 +135,16 @@ public final class ApiMapper {
                 response.getSessionExpired(),
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()),
-                response.getFloorMillis());
+                response.getFloorMillis(),
+                remains(response.getRemains()));
+    }
+
+    public static ByteString remains(byte @Nullable [] remains) {
+        return remains == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(remains);
+    }
+
+    public static byte @Nullable [] remains(ByteString remains) {
+        return remains.isEmpty() ? null : remains.toByteArray();
     }
 
     public static ScanResponse page(Page<Scanned> page, long ring) {

@@ -7,12 +7,15 @@ import io.dynamo.api.StoreMode;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.mapping.OptionMapper;
+import io.dynamo.client.proto.DeleteDocumentRequest;
+import io.dynamo.client.proto.DeleteDocumentResponse;
 import io.dynamo.client.proto.DocumentChange;
 import io.dynamo.client.proto.DocumentsGrpc;
 import io.dynamo.client.proto.GetDocumentRequest;
 import io.dynamo.client.proto.GetDocumentResponse;
 import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.client.proto.PatchResponse;
+import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.Failures;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
@@ -94,11 +97,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                 throw new IllegalArgumentException(
                         "changes: " + request.getChangesCount() + "; allowed: at most " + CHANGES_MAX);
             }
-            Option[] given = OptionMapper.options(request.getOptions());
-            long timeoutNanos = services.store(request.getCluster(), request.getStore(), StoreMode.SIBLINGS)
-                    .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
-            Option[] options = Arrays.copyOf(given, given.length + 1);
-            options[given.length] = Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)));
+            Option[] options = options(call, request.getCluster(), request.getStore(), request.getOptions());
             PatchResponse.Builder response = PatchResponse.newBuilder();
             UnaryOperator<Optional<Document>> apply = old -> {
                 Patch patch = json.patch(old.orElse(Document.EMPTY), node.valueBytesMax());
@@ -112,6 +111,29 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                     .exceptionallyCompose(DocumentsService::restated)
                     .thenApply(changed -> response.build());
         });
+    }
+
+    @Override
+    public void delete(DeleteDocumentRequest request, StreamObserver<DeleteDocumentResponse> answer) {
+        services.admit(
+                request,
+                request.getOptions().getTimeoutMillis(),
+                answer,
+                call -> services.node(request.getCluster())
+                        .documents(request.getStore())
+                        .delete(
+                                request.getKey(),
+                                options(call, request.getCluster(), request.getStore(), request.getOptions()))
+                        .thenApply(deleted -> DeleteDocumentResponse.getDefaultInstance()));
+    }
+
+    private Option[] options(AdmittedCall call, String cluster, String store, WriteOptions wanted) {
+        Option[] given = OptionMapper.options(wanted);
+        long timeoutNanos = services.store(cluster, store, StoreMode.SIBLINGS)
+                .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
+        Option[] options = Arrays.copyOf(given, given.length + 1);
+        options[given.length] = Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)));
+        return options;
     }
 
     /** A key that holds no document is the client's mistake. */

@@ -126,7 +126,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                         call,
                         services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
-                        request.getValue().toByteArray(),
+                        new Content(request.getValue().toByteArray(), null),
                         request.getSeen(),
                         request.getOptions(),
                         name));
@@ -143,25 +143,34 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                         call,
                         services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
                         request.getKey(),
-                        null,
+                        new Content(null, ApiMapper.remains(request.getRemains())),
                         request.getSeen(),
                         request.getOptions(),
                         name));
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Content(byte @Nullable [] value, byte @Nullable [] remains) {}
+
     private static CompletionStage<WriteResult> write(
             AdmittedCall call,
             ByteStore store,
             String key,
-            byte @Nullable [] value,
+            Content content,
             Seen seen,
             WriteOptions given,
             Option.Id name) {
         RequestOptions options =
-                RequestOptions.of(value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
+                RequestOptions.of(content.value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
         Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
-        Write write =
-                new Write(value, ApiMapper.context(seen), options.expiry(), name.id(), attempt, given.getSinceMillis());
+        Write write = new Write(
+                content.value,
+                ApiMapper.context(seen),
+                options.expiry(),
+                name.id(),
+                attempt,
+                given.getSinceMillis(),
+                content.remains);
         return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
     }
 

@@ -100,6 +100,7 @@ class AccessControlTest {
         "KeyValue/Delete, carts, a writer shop.example.com",
         "KeyValue/Open,   carts, a reader writer shop.example.com",
         "Documents/Get,   carts, a reader shop.example.com",
+        "Documents/Delete, carts, a shop.example.com",
         "Documents/Patch, carts, a shop.example.com",
         "Admin/Ring,      '',    a reader writer shop.example.com ops retired",
         "Admin/Status,    '',    a reader writer shop.example.com ops retired",

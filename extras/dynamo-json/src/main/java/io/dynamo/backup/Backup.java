@@ -9,6 +9,7 @@ import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
 import io.dynamo.api.UnavailableException;
@@ -169,7 +170,7 @@ public final class Backup {
             for (DropCheck check : checks) {
                 // A scan would define a dropped store again.
                 check.verify("backup");
-                save(check.name(), Objects.requireNonNull(stores.get(check.name())), writer);
+                save(check.name(), Objects.requireNonNull(stores.get(check.name())), status.restoreLimits(), writer);
                 check.verify("backup");
             }
             Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
@@ -225,7 +226,7 @@ public final class Backup {
         }
 
         /** Scans all owners of each key. After a failure it goes on behind the last key that it has saved. */
-        private void save(String name, StoreMode mode, BackupWriter writer) throws IOException {
+        private void save(String name, StoreMode mode, RestoreLimits limits, BackupWriter writer) throws IOException {
             Store<byte[]> store = SavedKey.open(dynamo, name, mode);
             String last = null;
             int excused = 0;
@@ -237,7 +238,7 @@ public final class Backup {
                             ? new Option[] {Option.r(replicas)}
                             : new Option[] {Option.r(replicas), Option.after(last)};
                     for (Entry<byte[]> entry : (Iterable<Entry<byte[]>>) store.scan("", options)::iterator) {
-                        writer.write(new SavedKey(name, entry.key(), SavedKey.values(entry.read())));
+                        writer.write(new SavedKey(name, entry.key(), SavedKey.values(entry.read())).merged(limits));
                         last = entry.key();
                         listener.accept(new Progress("saving " + name, ++keys, total));
                         pace.advanceAndRest();

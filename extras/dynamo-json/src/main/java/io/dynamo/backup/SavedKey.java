@@ -9,6 +9,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
 import io.dynamo.api.StoreMode;
+import io.dynamo.api.document.Document;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -37,6 +38,18 @@ record SavedKey(String store, String key, List<Value> values) {
                         .toList());
     }
 
+    /** Merges sibling documents, since one may still hold what another has removed; unless the result is too large to restore. */
+    SavedKey merged(RestoreLimits limits) {
+        if (values.size() < 2) {
+            return this;
+        }
+        return DocumentRestore.merge(values)
+                .map(Document.CODEC::encode)
+                .filter(bytes -> bytes.length <= limits.valueBytes())
+                .map(bytes -> new SavedKey(store, key, List.of(new Value(ByteBuffer.wrap(bytes), end(values)))))
+                .orElse(this);
+    }
+
     /** Throws what the cluster would throw at one of the writes, so that a key is restored whole or not at all. */
     void check(RestoreLimits limits) {
         checkSize("key", key.getBytes(StandardCharsets.UTF_8).length, limits.keyBytes());
@@ -57,10 +70,15 @@ record SavedKey(String store, String key, List<Value> values) {
 
     /** Returns when the last of some values expires. */
     static Option expiry(List<Value> values) {
+        Instant last = end(values);
+        return last == null ? Option.neverExpires() : Option.expiresAt(last);
+    }
+
+    private static @Nullable Instant end(List<Value> values) {
         Instant last = Collections.max(values.stream()
                 .map(value -> value.expires == null ? Instant.MAX : value.expires)
                 .toList());
-        return last.equals(Instant.MAX) ? Option.neverExpires() : Option.expiresAt(last);
+        return last.equals(Instant.MAX) ? null : last;
     }
 
     static List<Value> values(ReadResult<byte[]> read) {

@@ -82,7 +82,7 @@ public final class Counters {
         return total(records.get(key, options));
     }
 
-    /** Deletes a counter. A concurrent add keeps the whole counter. */
+    /** Deletes a counter. A concurrent add keeps only its own amount. */
     public void delete(String key, Option... options) {
         records.delete(key, options);
     }

@@ -96,7 +96,7 @@ public final class Records<R extends Record> {
         store.update(key, mapper.put(key, record), options);
     }
 
-    /** Deletes a record. A concurrent update keeps the whole record. */
+    /** Deletes a record. A concurrent update keeps only what it has changed itself. */
     public void delete(String key, Option... options) {
         store.delete(key, options);
     }

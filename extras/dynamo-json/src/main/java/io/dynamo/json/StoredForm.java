@@ -22,6 +22,9 @@ final class StoredForm {
     /** No JSON, so that no value is taken for it. */
     static final String SET = "set";
 
+    /** The value of each element. It identifies a set that has lost its own value to a concurrent delete. */
+    private static final String ELEMENT = "in";
+
     /** JavaScript reads such numbers exactly, and 500 concurrent changes across the whole range still fit a long. */
     private static final long SUM_MAX = (1L << 53) - 1;
 
@@ -34,7 +37,7 @@ final class StoredForm {
 
     /** Returns what a document has at a path, with {@code initial} in place of a value that was never set. */
     static JsonNode read(Document document, String path, JsonNode initial) {
-        if (isObject(document, path)) {
+        if (isObject(document, path) && !isSet(document, path)) {
             ObjectNode object = Jackson.NODES.objectNode();
             document.children(path).forEach(name -> object.set(name, read(document, Document.path(path, name))));
             return object;
@@ -65,6 +68,13 @@ final class StoredForm {
     }
 
     static boolean isSet(Document document, String path) {
+        if (isObject(document, path)) {
+            return !path.isEmpty()
+                    && document.children(path).stream()
+                            .findFirst()
+                            .flatMap(name -> document.get(Document.path(path, name)))
+                            .equals(Optional.of(ELEMENT));
+        }
         return document.get(path).equals(Optional.of(SET));
     }
 
@@ -82,7 +92,7 @@ final class StoredForm {
     }
 
     static Document addElement(Document document, String set, String element) {
-        return document.set(Document.path(set, element), "true");
+        return document.set(Document.path(set, element), ELEMENT);
     }
 
     /** Changes a number through its sum. One that concurrent updates took out of the range may move towards it. */

@@ -14,9 +14,11 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Stores;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +48,43 @@ class RestoreBesideUpdatesTest {
     @AfterEach
     void close() {
         cluster.close();
+    }
+
+    @Test
+    void updateOfAKeyThatTheRestoreDeletes_keepsOnlyItsChange() throws IOException {
+        set("other", "/a", "1");
+        Backup.of(node).writeTo(file);
+        set("k", "/bad", "1");
+
+        documents().update("k", old -> {
+            assertDoesNotThrow(() -> restore.into(node));
+            return old.map(found -> found.add("/views", 1));
+        });
+
+        assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("views");
+    }
+
+    @Test
+    void whatWasErasedBesideAnUpdate_isInNoBackup() throws IOException {
+        Store<Document> other = node.store("lists", Stores.RESTORED_DOCUMENTS, Document.RECONCILER);
+        for (String key : List.of("deleted", "removed")) {
+            set(key, "/secret", "1");
+            documents().update(key, old -> {
+                other.update(
+                        key, same -> same.filter(any -> key.equals("removed")).map(it -> it.remove("/secret")));
+                return old.map(found -> found.add("/views", 1));
+            });
+        }
+        Backup.of(node).writeTo(file);
+
+        assertThat(restore.into(node).keys()).isEqualTo(Map.of(EQUAL, 2L));
+        try (LocalCluster empty = cluster(1)) {
+            restore.into(empty.node("a"));
+            assertThat(store(empty.node("a"), "lists").scan("").flatMap(entry -> entry.read().siblings().stream()))
+                    .map(value -> new String(value, StandardCharsets.ISO_8859_1))
+                    .hasSize(2)
+                    .allMatch(value -> value.contains("views") && !value.contains("secret"));
+        }
     }
 
     @Test

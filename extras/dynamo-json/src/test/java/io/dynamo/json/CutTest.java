@@ -103,13 +103,13 @@ class CutTest {
     }
 
     @Test
-    void delete_losesToAConcurrentUpdate() {
+    void delete_leavesOnlyTheChangeOfAConcurrentUpdate() {
         start(p -> p.named("ann"));
 
         cluster.await(records("a", Player.NEW).delete("k", ALONE), LIMIT);
         update("b", p -> p.plus(1));
 
-        assertThat(merged(Player.NEW)).isEqualTo(Player.NEW.named("ann").plus(1));
+        assertThat(merged(Player.NEW)).isEqualTo(Player.NEW.plus(1));
     }
 
     @Test

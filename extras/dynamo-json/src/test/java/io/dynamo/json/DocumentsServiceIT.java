@@ -15,6 +15,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
+import io.dynamo.client.proto.DeleteDocumentRequest;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.DocumentChange;
 import io.dynamo.client.proto.DocumentsGrpc;
@@ -78,6 +79,27 @@ class DocumentsServiceIT {
     static void close() {
         channel.shutdownNow();
         node.close();
+    }
+
+    @Test
+    void delete_besideAnUpdate_leavesOnlyItsElement_inASetThatCanBeChanged() {
+        patch("players", "eve", at("/name").setSet("\"eve\""), at("/badges").setAddElement("\"old\""));
+        players.update("eve", p -> p.plus(1));
+        players.update("eve", inPlace(p -> {
+            documents.delete(DeleteDocumentRequest.newBuilder()
+                    .setStore("players")
+                    .setKey("eve")
+                    .build());
+            p.badges().add("new");
+        }));
+
+        assertThat(get("players", "eve")).isEqualTo("{'badges':['new']}");
+        assertThat(patch(
+                        "players",
+                        "eve",
+                        at("/badges").setRemoveElement("\"new\""),
+                        at("/badges").setAddElement("1")))
+                .isEqualTo("{'badges':[1]}");
     }
 
     @Test

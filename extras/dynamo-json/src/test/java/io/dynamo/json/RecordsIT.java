@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.FreePorts;
 import java.time.Instant;
@@ -63,6 +66,26 @@ class RecordsIT {
 
     private static Dynamo dynamo(String kind) {
         return kind.equals("node") ? cluster.node("a") : client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void counter_deletedAndUsedAgainBesideAnAdd_countsOnlyTheNewAdds(String kind) {
+        Counters counters = Counters.open(dynamo(kind), "erased");
+        Store<Document> own = dynamo(kind).store("erased", Document.CODEC, Document.RECONCILER);
+        counters.add(kind, 100);
+        cluster.node("b").store("erased", Document.CODEC, Document.RECONCILER).update(kind, old -> {
+            counters.delete(kind);
+            counters.add(kind, 10);
+            return old.map(found -> found.add("/count", 1));
+        });
+        assertThat(counters.get(kind)).isEqualTo(11);
+
+        Context seen = own.get(kind).context();
+        counters.add(kind, 2, Option.w(3));
+        own.delete(kind, seen);
+        own.delete(kind, seen);
+        assertThat(counters.get(kind)).isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Keeps each session as a document, so that the changes of parallel requests merge. A session ends by a mark in its
- * document, because a delete would lose to a concurrent save (ADR 0048).
+ * document, because a delete takes only what it has seen (ADR 0048).
  */
 final class DynamoSessionRepository implements FindByIndexNameSessionRepository<DynamoSession> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamoSessionRepository.class);

@@ -149,7 +149,9 @@ final class Carts {
         }
         WriteId write = new WriteId(System.currentTimeMillis(), WRITE_IDS.nextLong());
         AddWinsCart stamped = changed.stamp(write);
-        WriteResult result = store.put(id, stamped, seen.context(), Option.timeout(limit), Option.writeId(write));
+        // A new cart must not replace a tombstone, which keeps the deleted items out of concurrent changes.
+        Context replaced = seen.cart().equals(AddWinsCart.EMPTY) ? Context.none() : seen.context();
+        WriteResult result = store.put(id, stamped, replaced, Option.timeout(limit), Option.writeId(write));
         return new CartContext(result.context(), stamped);
     }
 

@@ -86,6 +86,14 @@ class CartServiceTest {
     }
 
     @Test
+    void post_onAContextFromBeforeADelete_bringsNoItemBack() {
+        String old = rest.add("anew", "a", "pen", 3).context();
+        rest.addOn(rest.delete("/carts/anew").context(), "anew", "b", "book", 1);
+
+        assertThat(rest.addOn(old, "anew", "c", "pen", 1).items()).isEqualTo(Map.of("pen", 1, "book", 1));
+    }
+
+    @Test
     void post_twoOnOneOldContext_becomeSiblingsUntilTheNextWrite() {
         String old = rest.add("both", "a", "pen", 1).context();
         Answer first = rest.addOn(old, "both", "b", "laptop", 1);

@@ -1,0 +1,25 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.document.Document;
+import io.dynamo.spi.ByteStore.Siblings;
+
+/** Keeps the documents of a read with its context. A delete needs them, and the replicas may have replaced them by then. */
+final class DocumentContext extends Context {
+    final Siblings read;
+
+    private DocumentContext(Siblings read) {
+        this.read = read;
+    }
+
+    static Context of(Siblings read) {
+        boolean hasDocument =
+                read.remains() != null || read.values().stream().anyMatch(one -> Document.isEncoded(one.value()));
+        return hasDocument ? new DocumentContext(read) : read.context();
+    }
+
+    @Override
+    protected byte[] encoded() {
+        return read.context().toBytes();
+    }
+}

@@ -1,0 +1,205 @@
+package io.dynamo.json;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.api.document.Document;
+import io.dynamo.testkit.sim.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Shows that a delete takes all that it has seen, and that a concurrent update keeps only its own changes (ADR 0045). */
+class ErasingTest {
+    record Home(String street, int floor, @Sum long visits) {}
+
+    record Profile(String name, @Sum long coins, Set<String> friends, Map<String, Home> homes) {}
+
+    private static final Profile NEW = new Profile("", 0, Set.of(), Map.of());
+    private static final Profile FULL = new Profile(
+            "secret",
+            100,
+            Set.of("secret friend"),
+            Map.of("secret home", new Home("secret", 1, 5), "sea", new Home("secret", 2, 7)));
+    private static final Profile CHANGES = new Profile("", 1, Set.of("bob"), Map.of("sea", new Home("Quay", 0, 1)));
+
+    private final SimulatedCluster cluster =
+            SimulatedCluster.start(1, 4, DynamoConfig.empty().with("cluster.partitions", 4));
+
+    enum Delete {
+        KEY(store -> store.delete("k")),
+        CONTEXT(store -> store.delete("k", store.get("k").context())),
+        TOKEN(store ->
+                store.delete("k", Context.fromToken(store.get("k").context().toToken()))),
+        UPDATE(store -> store.update("k", old -> Optional.empty())),
+        START_OVER(store -> store.update("k", old -> Optional.of(Document.EMPTY)));
+
+        final Consumer<Store<Document>> action;
+
+        Delete(Consumer<Store<Document>> action) {
+            this.action = action;
+        }
+    }
+
+    @BeforeEach
+    void create() {
+        cluster.run(Duration.ofSeconds(3));
+        profiles("a").update("k", old -> FULL, Option.w(3));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deleteThroughEveryNode_besideAnUpdate_leavesOnlyItsChanges(Delete delete) {
+        updateBeside(() -> cluster.ids().stream()
+                .filter(id -> !id.equals("a"))
+                .forEach(id -> delete.action.accept(documents(id))));
+
+        assertOnlyChanges();
+    }
+
+    @Test
+    void deleteWithAContext_afterAnUpdateThatItHasNotSeen_leavesOnlyItsChanges() {
+        for (String id : cluster.ids()) {
+            profiles("a").update("k", old -> FULL);
+            Context seen = raw(id).get("k").context();
+            updateBeside(() -> {});
+            raw(id).delete("k", seen);
+
+            assertOnlyChanges();
+        }
+    }
+
+    @Test
+    void keyThatIsCreatedAnew_doesNotGetItsOldContentBack() {
+        updateBeside(() -> {
+            profiles("b").delete("k");
+            assertThat(profiles("b").get("k")).isEmpty();
+            assertThat(raw("b").keys()).isEmpty();
+            assertThat(raw("b").scan("")).isEmpty();
+            profiles("c").update("k", old -> new Profile("", 10, Set.of("eve"), Map.of()));
+        });
+
+        assertThat(profiles("b").get("k")).contains(new Profile("", 11, Set.of("bob", "eve"), CHANGES.homes()));
+    }
+
+    @Test
+    void nextUpdate_dropsTheSiblingThatStillHoldsTheDeletedContent() {
+        updateBeside(() -> profiles("b").delete("k"));
+        Context before = raw("b").get("k").context();
+
+        documents("b").update("k", old -> old);
+
+        assertThat(raw("b").get("k").context()).isNotEqualTo(before);
+        assertOnlyChanges();
+    }
+
+    @Test
+    @Tag("deep")
+    void keyThatIsCreatedAndDeletedAllTheTime_staysSmall() {
+        for (int i = 0; i < 300; i++) {
+            Delete.CONTEXT.action.accept(documents("b"));
+            cluster.run(Duration.ofSeconds(10));
+            profiles("a").update("k", old -> CHANGES);
+        }
+
+        assertThat(raw("b").get("k").value().orElseThrow()).hasSizeLessThan(1_500);
+    }
+
+    @Test
+    void setThatHasSurvived_canBeEmptiedAndFilled() {
+        updateBeside(() -> profiles("b").delete("k"));
+
+        for (Set<String> friends : List.of(Set.of("bob", "eve"), Set.<String>of(), Set.of("joe"))) {
+            profiles("b").update("k", old -> new Profile("", 0, friends, Map.of()));
+            assertThat(profiles("c").get("k").orElseThrow().friends()).isEqualTo(friends);
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void updateBeyondALongCut_thatNobodyReadsForLong_leavesOnlyItsChanges() {
+        String owner = cluster.open("a")
+                .inspect()
+                .place("profiles", "k")
+                .preferenceList()
+                .get(0);
+        cluster.isolate(owner);
+        cluster.run(Duration.ofSeconds(10));
+        profiles(owner.equals("a") ? "b" : "a").delete("k");
+        cluster.run(Duration.ofHours(1));
+        profiles(owner).update("k", ErasingTest::change, Option.r(1), Option.w(1));
+        cluster.mendLinks();
+        cluster.run(Duration.ofHours(1));
+
+        assertOnlyChanges();
+    }
+
+    @Test
+    void deletedCart_keepsOnlyTheConcurrentAdd() {
+        Store<AddWinsCart> carts = cluster.open("a").store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
+        carts.update("k", old -> Optional.of(AddWinsCart.EMPTY.add("book", 3).add("pen", 1)));
+        Context seen = carts.get("k").context();
+        carts.update("k", old -> old.map(cart -> cart.add("book", 1)));
+        carts.delete("k", seen);
+
+        assertThat(carts.get("k").value().orElseThrow().items()).isEqualTo(Map.of("book", 1));
+    }
+
+    @Test
+    void removedElementsAndKeys_leaveTheStoredBytesAtOnce() {
+        profiles("b").update("k", old -> CHANGES);
+
+        assertOnlyChanges();
+    }
+
+    private void assertOnlyChanges() {
+        assertThat(profiles("b").get("k")).contains(CHANGES);
+        assertThat(profiles("c").scan("")).containsExactly(Map.entry("k", CHANGES));
+        assertThat(Json.of(documents("b").get("k").value().orElseThrow())).contains("\"friends\":[\"bob\"]");
+        // Siblings are merged by their reader.
+        if (raw("d").get("k").siblings().size() == 1) {
+            assertThat(new String(raw("d").get("k").value().orElseThrow(), ISO_8859_1))
+                    .doesNotContain("secret");
+        }
+    }
+
+    private void updateBeside(Runnable other) {
+        profiles("a").update("k", old -> {
+            other.run();
+            return change(old);
+        });
+    }
+
+    private static Profile change(Profile old) {
+        old.friends().add("bob");
+        old.homes().compute("sea", (name, home) -> new Home("Quay", home.floor(), home.visits() + 1));
+        return new Profile(old.name(), old.coins() + 1, old.friends(), old.homes());
+    }
+
+    private Records<Profile> profiles(String node) {
+        return Records.open(cluster.open(node), "profiles", NEW);
+    }
+
+    private Store<Document> documents(String node) {
+        return cluster.open(node).store("profiles", Document.CODEC, Document.RECONCILER);
+    }
+
+    private Store<byte[]> raw(String node) {
+        return cluster.open(node).store("profiles", Codec.bytes(), Reconciler.siblings());
+    }
+}
