@@ -111,7 +111,7 @@ public interface Store<V> {
      * @param options {@link Option#after} continues an earlier scan
      * @return the entries that have a value, read lazily
      * @throws QuorumException while reading, if a partition has too few primaries; a partial scan never looks complete
-     * @throws ValueException while reading, at an entry that the codec cannot read
+     * @throws ValueException when the value of an entry is asked for, and the codec cannot read it; the scan can go on
      */
     Stream<Entry<V>> scan(String prefix, Option... options);
 

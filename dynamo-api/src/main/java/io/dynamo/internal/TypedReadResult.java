@@ -24,22 +24,26 @@ final class TypedReadResult<V> implements ReadResult<V> {
     private final TypedStore<V> store;
     private final String key;
     private final Siblings read;
-    private final List<V> values;
+    private volatile @Nullable List<V> decoded;
 
     TypedReadResult(TypedStore<V> store, String key, Siblings read) {
         this.store = store;
         this.key = key;
         this.read = read;
-        List<V> decoded = new ArrayList<>(read.values().size());
-        for (Sibling sibling : read.values()) {
-            try {
-                decoded.add(
-                        Objects.requireNonNull(store.codec.decode(sibling.value()), "a codec must not return null"));
-            } catch (Throwable e) {
-                throw failed("the codec of store " + store.name + " cannot read the value of", e);
-            }
+    }
+
+    /** Decodes the values now, so that the operation fails if one cannot be read. */
+    TypedReadResult<V> checked() {
+        var unused = siblings();
+        return this;
+    }
+
+    private V decode(Sibling sibling) {
+        try {
+            return Objects.requireNonNull(store.codec.decode(sibling.value()), "a codec must not return null");
+        } catch (Throwable e) {
+            throw failed("the codec of store " + store.name + " cannot read the value of", e);
         }
-        this.values = Collections.unmodifiableList(decoded);
     }
 
     boolean isBehind(Document document) {
@@ -56,6 +60,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     @Override
     public Optional<V> value() {
+        List<V> values = siblings();
         if (values.size() <= 1) {
             return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
         }
@@ -105,6 +110,13 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     @Override
     public List<V> siblings() {
+        List<V> values = decoded;
+        if (values == null) {
+            List<V> all = new ArrayList<>(read.values().size());
+            read.values().forEach(sibling -> all.add(decode(sibling)));
+            values = Collections.unmodifiableList(all);
+            decoded = values;
+        }
         return values;
     }
 
@@ -130,6 +142,6 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     @Override
     public String toString() {
-        return store.name + "/" + key + "=" + values;
+        return store.name + "/" + key + "=" + siblings();
     }
 }

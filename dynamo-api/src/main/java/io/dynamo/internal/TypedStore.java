@@ -132,7 +132,7 @@ final class TypedStore<V> implements Store<V> {
                 get,
                 () -> Step.await(
                         bytes.get(key, get.options, get.timeoutNanos),
-                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read))));
+                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read).checked())));
     }
 
     private Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {

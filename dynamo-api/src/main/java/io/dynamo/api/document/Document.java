@@ -138,11 +138,6 @@ public final class Document implements DocumentValue<Document> {
                 .toList();
     }
 
-    /** {@return a lower bound of the encoded size in bytes, pending changes included} */
-    public long size() {
-        return read(draft -> draft.tree.size);
-    }
-
     /** Sets a value, in place of all that this document has at the path and below it. */
     public Document set(String path, String value) {
         checked(path);

@@ -14,7 +14,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** The state of a document: a dot store and its causal context (ADR 0045). Changed only while it is built. */
 final class Tree {
@@ -33,9 +32,6 @@ final class Tree {
     /** Rises with each delete. */
     long generation;
 
-    /** A lower bound of the encoded size, in bytes. */
-    long size;
-
     Tree(long settledMillis, long generation) {
         this.settledMillis = settledMillis;
         this.generation = generation;
@@ -46,7 +42,6 @@ final class Tree {
         copy.context.putAll(context);
         copy.slots.putAll(slots);
         copy.deductions.addAll(deductions);
-        copy.size = size;
         return copy;
     }
 
@@ -75,14 +70,7 @@ final class Tree {
 
     /** Sets a slot. An empty one is left out, so that equal states have one form. */
     void put(String path, Slot slot) {
-        Slot old = slot.isEmpty() ? slots.remove(path) : slots.put(path, slot);
-        size += size(path, slot) - size(path, old);
-    }
-
-    private static int size(String path, @Nullable Slot slot) {
-        return slot == null || slot.isEmpty()
-                ? 0
-                : path.length() + Objects.requireNonNullElse(slot.value(), "").length() + TreeCodec.SLOT_BYTES_MIN;
+        slots.compute(path, (same, old) -> slot.isEmpty() ? null : slot);
     }
 
     /** Returns whether a path is the root, or has a value. */

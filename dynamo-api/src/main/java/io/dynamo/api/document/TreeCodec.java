@@ -31,8 +31,6 @@ import java.util.function.Supplier;
  * <p>Actors and hashes of paths take 8 bytes.
  */
 final class TreeCodec {
-    static final int SLOT_BYTES_MIN = 4;
-
     // No UTF-8 text begins like this.
     private static final short MAGIC = (short) 0xD00C;
     private static final int FORMAT = 2;

@@ -31,7 +31,6 @@ final class DocumentPropertyTest {
         for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
             DocumentHistory history = new DocumentHistory(seed, UPDATES);
             for (State state : List.of(history.any(), history.any().merge(history.any()), history.all())) {
-                assertThat(state.document().size()).isLessThan(Document.CODEC.encode(state.document()).length);
                 for (String field : DocumentHistory.FIELDS) {
                     checkField(seed, history, state, field);
                 }

@@ -2,11 +2,13 @@ package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -39,7 +41,13 @@ public final class AsyncRecords<R extends Record> {
 
     /** Replaces a record; see {@link Records#put}. */
     public CompletionStage<Void> put(String key, R record, Option... options) {
-        return store.update(key, mapper.put(key, record), options).thenAccept(changed -> {});
+        var replace = mapper.put(key, record);
+        return store.update(key, replace, options)
+                .exceptionallyCompose(failure -> failure instanceof ValueException notARecord
+                        ? store.delete(key, notARecord.context())
+                                .thenCompose(deleted -> store.update(key, replace, options))
+                        : CompletableFuture.failedStage(failure))
+                .thenAccept(changed -> {});
     }
 
     /** Deletes a record; see {@link Records#delete}. */
@@ -55,6 +63,7 @@ public final class AsyncRecords<R extends Record> {
 
     /** Reads many records; see {@link Records#getAll}. */
     public CompletionStage<Map<String, R>> getAll(Collection<String> keys, Option... options) {
-        return store.getAll(keys, options).thenApply(mapper::read);
+        List<String> given = List.copyOf(keys);
+        return store.getAll(given, options).thenApply(result -> mapper.read(given, result));
     }
 }

@@ -4,8 +4,10 @@ import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import java.util.AbstractMap;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -57,19 +59,19 @@ final class RecordMapper<R extends Record> {
     }
 
     Map.Entry<String, R> read(Entry<Document> entry) {
-        return entry(entry.key(), entry.read().value().orElseThrow());
+        return entry(entry.key(), entry.read());
     }
 
-    private Map.Entry<String, R> entry(String key, Document document) {
+    private Map.Entry<String, R> entry(String key, ReadResult<Document> found) {
         try {
-            return Map.entry(key, read(key, document));
-        } catch (IllegalStateException e) {
+            return Map.entry(key, read(key, found).orElseThrow());
+        } catch (IllegalStateException | ValueException e) {
             return new Unreadable<>(key, e);
         }
     }
 
     /** Takes the place of a record among others, and fails only when its value is asked for. */
-    private record Unreadable<R>(String getKey, IllegalStateException failure) implements Map.Entry<String, R> {
+    private record Unreadable<R>(String getKey, RuntimeException failure) implements Map.Entry<String, R> {
         @Override
         public R getValue() {
             throw failure;
@@ -81,12 +83,19 @@ final class RecordMapper<R extends Record> {
         }
     }
 
-    Map<String, R> read(BulkReadResult<Document> result) {
-        if (!result.failures().isEmpty()) {
-            throw result.failures().values().iterator().next();
-        }
+    Map<String, R> read(Collection<String> keys, BulkReadResult<Document> result) {
         Map<String, Map.Entry<String, R>> found = new LinkedHashMap<>();
-        result.reads().forEach((key, each) -> each.value().ifPresent(value -> found.put(key, entry(key, value))));
+        for (String key : keys) {
+            RuntimeException failure = result.failures().get(key);
+            ReadResult<Document> read = result.reads().get(key);
+            if (failure instanceof ValueException) {
+                found.put(key, new Unreadable<>(key, failure));
+            } else if (failure != null) {
+                throw failure;
+            } else if (read != null && !read.siblings().isEmpty()) {
+                found.put(key, entry(key, read));
+            }
+        }
         Set<Map.Entry<String, R>> entries = Collections.unmodifiableSet(new LinkedHashSet<>(found.values()));
         return new AbstractMap<>() {
             @Override

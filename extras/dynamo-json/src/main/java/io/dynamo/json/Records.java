@@ -4,6 +4,7 @@ import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import java.util.Collection;
 import java.util.Map;
@@ -93,7 +94,13 @@ public final class Records<R extends Record> {
      * Expiry, errors and concurrent changes are those of {@link #update}: the sums of two concurrent puts add up.
      */
     public void put(String key, R record, Option... options) {
-        store.update(key, mapper.put(key, record), options);
+        var replace = mapper.put(key, record);
+        try {
+            store.update(key, replace, options);
+        } catch (ValueException notARecord) {
+            store.delete(key, notARecord.context());
+            store.update(key, replace, options);
+        }
     }
 
     /** Deletes a record. A concurrent update keeps only what it has changed itself. */
@@ -118,7 +125,7 @@ public final class Records<R extends Record> {
      * @throws DynamoException the first failure, if a key cannot be read; a partial result never looks complete
      */
     public Map<String, R> getAll(Collection<String> keys, Option... options) {
-        return mapper.read(store.getAll(keys, options));
+        return mapper.read(keys, store.getAll(keys, options));
     }
 
     /** {@return the same records with operations that do not block} */

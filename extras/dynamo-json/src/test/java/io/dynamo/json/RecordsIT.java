@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.FreePorts;
@@ -176,6 +179,23 @@ class RecordsIT {
                         .join())
                 .isEmpty();
         assertThat(players.get(kind)).isEmpty();
+    }
+
+    @Test
+    void bytesThatAreNotARecord_failAloneInScanAndGetAll_andPutReplacesThem() {
+        Records<Player> players = Records.open(client, "garbled", Player.NEW);
+        List<String> keys = List.of("{a}1", "{a}2", "{a}3");
+        keys.forEach(key -> client.store("garbled", Codec.bytes(), Reconciler.<byte[]>siblings())
+                .put(key, new byte[1]));
+
+        assertThat(players.scan("{a}").map(Map.Entry::getKey)).isEqualTo(keys);
+        players.put("{a}2", Player.NEW);
+        players.async().put("{a}3", Player.NEW).toCompletableFuture().join();
+        Map<String, Player> all = players.getAll(keys);
+
+        assertThat(all.keySet()).containsExactlyElementsOf(keys);
+        assertThatThrownBy(() -> all.get("{a}1")).isInstanceOf(ValueException.class);
+        assertThat(List.of(all.get("{a}2"), all.get("{a}3"))).containsOnly(Player.NEW);
     }
 
     @Test
