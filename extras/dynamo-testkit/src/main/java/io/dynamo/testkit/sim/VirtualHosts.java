@@ -34,11 +34,11 @@ public final class VirtualHosts {
 
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
-    private final VirtualClock clock = new VirtualClock(0, 0);
+    private final Map<Integer, VirtualClock> clocks = new TreeMap<>();
     private final Map<Integer, Running> running = new TreeMap<>();
     private int starts;
 
-    private record Running(CompletableFuture<NodeCore> started, Runnable kill) {}
+    private record Running(CompletableFuture<NodeCore> started, VirtualRuntime runtime, Runnable kill) {}
 
     /**
      * Creates a network without nodes.
@@ -60,12 +60,12 @@ public final class VirtualHosts {
         Address address = new Address("virtual", port);
         NodeSettings settings =
                 SettingsReader.read(config.with("node.address", address)).require(List.of());
-        VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock);
+        VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock(port));
         Transport transport = network.transport(address, runtime);
         NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
         CompletableFuture<NodeCore> started =
                 NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
-        running.put(port, new Running(started, () -> {
+        running.put(port, new Running(started, runtime, () -> {
             runtime.die();
             transport.close();
             engine.close();
@@ -90,6 +90,24 @@ public final class VirtualHosts {
 
     private Running on(int port) {
         return Objects.requireNonNull(running.get(port), "no node runs on this port");
+    }
+
+    /**
+     * Changes the wall clock of the host with a port, whether its node runs or not.
+     *
+     * @param by the change; negative for back
+     */
+    public void jumpClock(int port, Duration by) {
+        clock(port).jump(by.toMillis());
+    }
+
+    private VirtualClock clock(int port) {
+        return clocks.computeIfAbsent(port, any -> new VirtualClock(0, 0));
+    }
+
+    /** Pauses the node on a port, like a suspended machine, while its clocks continue. */
+    public void pause(int port, Duration time) {
+        on(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
     }
 
     /** Changes the delays and losses of frames, and mends all cuts. */

@@ -122,6 +122,26 @@ class FloorTest {
     }
 
     @Test
+    void floor_thatIsAheadOfAllClocks_keepsRising() {
+        long ahead =
+                cluster.core("a").runtime().wallMillis() + Duration.ofDays(1).toMillis();
+        cluster.core("a").floor().raise(ahead);
+        cluster.time.run(STEP);
+
+        assertThat(floor("a")).isGreaterThan(ahead);
+    }
+
+    @Test
+    void add_onACopyThatMissedSettling_countsOnce() {
+        Document first = add("k");
+        long later = cluster.core("a").runtime().wallMillis() + 1;
+        ALL.forEach(id -> cluster.core(id).floor().raise(later));
+
+        assertThat(Document.RECONCILER.merge(first.settle(later), add("k")).sum("/n"))
+                .isEqualTo(2);
+    }
+
+    @Test
     void keysWithOneHashCode_keepTheirActors() {
         add("Aa");
         add("BB");
