@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Changes one setting for a single request. A later option overrides an earlier one, and any option overrides a
- * {@link #profile}. An option that does not apply to an operation is refused with {@link IllegalArgumentException}.
+ * Changes one setting for a single request. A later option overrides an earlier one.
+ * An option that does not apply to an operation is refused with {@link IllegalArgumentException}.
  *
  * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number set by a
- * request or its profile does not shrink: the request fails with {@link QuorumException}, and nothing is written.
+ * request does not shrink: the request fails with {@link QuorumException}, and nothing is written.
  */
 public sealed interface Option {
 
@@ -104,11 +104,6 @@ public sealed interface Option {
      */
     static Option timeoutAtMost(Duration limit) {
         return new Timeout(limit, true);
-    }
-
-    /** Applies a set of options that the configuration names under {@code profiles}. */
-    static Option profile(String name) {
-        return new Profile(name);
     }
 
     /**
@@ -254,18 +249,6 @@ public sealed interface Option {
             if (end.isBefore(FIRST) || end.isAfter(LAST)) {
                 throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + FIRST + " to " + LAST);
             }
-        }
-    }
-
-    /**
-     * Applies a named set of options.
-     *
-     * @param name the key under {@code profiles}
-     */
-    record Profile(String name) implements Option {
-        /** Refuses null. */
-        public Profile {
-            Objects.requireNonNull(name, "name");
         }
     }
 

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param durable how many of them must be synced to disk
  * @param expiry when a written value expires
  * @param id the id that the caller has given to a write
- * @param profile the name of a configured set of options
  * @param timeoutAtMost an upper limit for the timeout, however it was set
  * @param restored whether the limits of a restore apply
  * @param trace whether to record the steps
@@ -39,7 +38,6 @@ public record RequestOptions(
         @Nullable Integer durable,
         @Nullable Expiry expiry,
         Option.@Nullable Id id,
-        @Nullable String profile,
         @Nullable Duration timeout,
         @Nullable Duration timeoutAtMost,
         boolean restored,
@@ -48,7 +46,7 @@ public record RequestOptions(
     /** The options of an operation without any. */
     public static final RequestOptions NONE = gather(Map.of());
 
-    /** The operations, each with the options that apply to it besides the timeouts and the profile. */
+    /** The operations, each with the options that apply to it besides the timeouts. */
     public enum Verb {
         /** Reads a key. */
         GET("get", "r pr askAll session trace"),
@@ -78,7 +76,7 @@ public record RequestOptions(
 
         Verb(String method, String options) {
             this.method = method;
-            this.options = List.of((options + " timeout timeoutAtMost profile").split(" "));
+            this.options = List.of((options + " timeout timeoutAtMost").split(" "));
         }
 
         /** {@return the name of the store's method} */
@@ -147,7 +145,6 @@ public record RequestOptions(
                 count(given.get("durable")),
                 expiry(given.get("expiry")),
                 given.get("id") instanceof Option.Id id ? id : null,
-                given.get("profile") instanceof Option.Profile profile ? profile.name() : null,
                 given.get("timeout") instanceof Option.Timeout timeout ? timeout.limit() : null,
                 given.get("timeoutAtMost") instanceof Option.Timeout atMost ? atMost.limit() : null,
                 given.containsKey("restored"),
@@ -190,6 +187,6 @@ public record RequestOptions(
         } else if (option instanceof Option.After) {
             return "after";
         }
-        return option instanceof Option.Session ? "session" : "profile";
+        return "session";
     }
 }

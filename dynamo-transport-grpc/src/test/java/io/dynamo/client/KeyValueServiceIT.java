@@ -193,10 +193,6 @@ class KeyValueServiceIT {
         refused(() -> a.put(put("k", "v", BLIND).setStore("no store").build()), "store 'no store'");
         refused(() -> a.put(put.setOptions(WriteOptions.newBuilder().setW(4)).build()), "w = 4", "allowed: 1 to n = 3");
         refused(
-                () -> a.put(put.setOptions(WriteOptions.newBuilder().setProfile("x"))
-                        .build()),
-                "profile 'x'");
-        refused(
                 () -> a.put(put.setOptions(WriteOptions.newBuilder().setTimeoutMillis(0))
                         .build()),
                 "timeout = PT0S");

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option overrides the profile, which
- * overrides the store's settings and then the node's. Thread: any.
+ * Resolves the options of a request to a quorum and a timeout (Dynamo §4.5). An option overrides
+ * the store's settings and then the node's. Thread: any.
  */
 final class RequestOptionResolver {
     private final NodeCore node;
@@ -40,21 +40,16 @@ final class RequestOptionResolver {
         if (isWrite) {
             options.checkWriteTimeout(settings.requests().idTtl());
         }
-        return options.timeoutNanos(pick(options, RequestDefaults::timeout, Duration.ofSeconds(1)));
+        return options.timeoutNanos(configured(RequestDefaults::timeout, Duration.ofSeconds(1)));
     }
 
     ReadPlan read(RequestOptions options, long timeoutNanos, SessionGuarantee session) {
         RoutingTable routing = node.routing();
         StoreQuorum quorum = routing.quorum(store);
         int members = routing.preferenceList(0).length;
-        int r = count("r", named(options.r(), options, RequestDefaults::r), quorum.r(), quorum.n(), members);
-        int pr = count(
-                "pr",
-                named(options.pr(), options, RequestDefaults::pr),
-                configured(RequestDefaults::pr, 0),
-                quorum.n(),
-                members);
-        boolean askAll = options.askAll() || pick(options, RequestDefaults::askAll, false);
+        int r = count("r", options.r(), quorum.r(), quorum.n(), members);
+        int pr = count("pr", options.pr(), configured(RequestDefaults::pr, 0), quorum.n(), members);
+        boolean askAll = options.askAll() || configured(RequestDefaults::askAll, false);
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
     }
 
@@ -65,14 +60,9 @@ final class RequestOptionResolver {
         StoreQuorum next = routing.movingQuorum(store);
         int n = Math.max(now.n(), next.n());
         int members = routing.preferenceList(0).length;
-        int w = count("w", named(options.w(), options, RequestDefaults::w), Math.max(now.w(), next.w()), n, members);
-        int pw = count(
-                "pw",
-                named(options.pw(), options, RequestDefaults::pw),
-                configured(RequestDefaults::pw, 0),
-                n,
-                members);
-        Integer synced = named(options.durable(), options, RequestDefaults::durable);
+        int w = count("w", options.w(), Math.max(now.w(), next.w()), n, members);
+        int pw = count("pw", options.pw(), configured(RequestDefaults::pw, 0), n, members);
+        Integer synced = options.durable();
         int durable = count("durable", synced, configured(RequestDefaults::durable, 0), n, members);
         if (synced != null && durable > 0 && node.engine().isInMemory()) {
             throw new IllegalArgumentException(
@@ -96,25 +86,6 @@ final class RequestOptionResolver {
             throw new QuorumException(operation, Outcome.NOT_APPLIED, count, 0, List.of(), null);
         }
         return count;
-    }
-
-    private <T> T pick(RequestOptions options, Function<RequestDefaults, Optional<T>> field, T otherwise) {
-        T named = named(null, options, field);
-        return named != null ? named : configured(field, otherwise);
-    }
-
-    /** Returns the number that the request or its profile sets; null if neither does. */
-    private <T> @Nullable T named(
-            @Nullable T option, RequestOptions options, Function<RequestDefaults, Optional<T>> field) {
-        if (option != null || options.profile() == null) {
-            return option;
-        }
-        RequestDefaults profile = settings.profiles().get(options.profile());
-        if (profile == null) {
-            throw new IllegalArgumentException("profile '" + options.profile() + "' is not configured; known profiles: "
-                    + settings.profiles().keySet());
-        }
-        return field.apply(profile).orElse(null);
     }
 
     private <T> T configured(Function<RequestDefaults, Optional<T>> field, T otherwise) {

@@ -34,7 +34,6 @@ public final class OptionMapper {
                 .setSession(ByteString.copyFrom(options.session().toBytes()));
         ifSet(options.r(), read::setR);
         ifSet(options.pr(), read::setPr);
-        ifSet(options.profile(), read::setProfile);
         ifSet(options.timeout(), limit -> read.setTimeoutMillis(millis(limit)));
         return read.build();
     }
@@ -45,7 +44,6 @@ public final class OptionMapper {
         ifSet(options.w(), write::setW);
         ifSet(options.pw(), write::setPw);
         ifSet(options.durable(), write::setDurable);
-        ifSet(options.profile(), write::setProfile);
         ifSet(options.timeout(), limit -> write.setTimeoutMillis(millis(limit)));
         if (expiry != null && expiry.afterMillis() > 0) {
             write.setExpiresAfterMillis(expiry.afterMillis());
@@ -80,8 +78,7 @@ public final class OptionMapper {
             options.add(Option.session(
                     io.dynamo.api.Context.ofBytes(read.getSession().toByteArray())));
         }
-        return common(
-                options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getProfile(), read.getTrace());
+        return common(options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getTrace());
     }
 
     /** Returns the options of a write, after others that the request has outside them. */
@@ -111,17 +108,10 @@ public final class OptionMapper {
             options.add(at == 0 ? Option.neverExpires() : Option.expiresAt(Instant.ofEpochMilli(at)));
         }
 
-        return common(
-                options,
-                write.hasTimeoutMillis() ? write.getTimeoutMillis() : null,
-                write.getProfile(),
-                write.getTrace());
+        return common(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());
     }
 
-    private static Option[] common(List<Option> options, @Nullable Integer millis, String profile, boolean trace) {
-        if (!profile.isEmpty()) {
-            options.add(Option.profile(profile));
-        }
+    private static Option[] common(List<Option> options, @Nullable Integer millis, boolean trace) {
         if (trace) {
             options.add(Option.trace());
         }

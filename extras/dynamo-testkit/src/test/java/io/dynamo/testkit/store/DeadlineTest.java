@@ -34,20 +34,18 @@ class DeadlineTest {
     }
 
     @Test
-    void timeout_precedence_isOptionProfileStoreDefault() {
-        try (TestCluster cluster = TestCluster.of(
-                3, "request.timeout", "800ms", "stores.notes.timeout", "400ms", "profiles.quick.timeout", "100ms")) {
+    void timeout_precedence_isOptionStoreDefault() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "800ms", "stores.notes.timeout", "400ms")) {
             cluster.network.lose(
                     message -> !message.touches("a") || !message.from().equals("a"));
 
             assertLasts(cluster, Duration.ofMillis(400));
-            assertLasts(cluster, Duration.ofMillis(100), Option.profile("quick"));
-            assertLasts(cluster, Duration.ofMillis(50), Option.profile("quick"), Option.timeout(Duration.ofMillis(50)));
+            assertLasts(cluster, Duration.ofMillis(50), Option.timeout(Duration.ofMillis(50)));
             Option shorter = Option.timeoutAtMost(Duration.ofMillis(60));
             Option longer = Option.timeoutAtMost(Duration.ofMillis(600));
-            assertLasts(cluster, Duration.ofMillis(60), shorter, Option.profile("quick"));
+            assertLasts(cluster, Duration.ofMillis(60), shorter);
             assertLasts(cluster, Duration.ofMillis(60), shorter, Option.timeout(Duration.ofMillis(90)));
-            assertLasts(cluster, Duration.ofMillis(100), longer, Option.profile("quick"));
+            assertLasts(cluster, Duration.ofMillis(400), longer);
         }
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "800ms")) {
             cluster.network.lose(message -> !message.from().equals("a"));

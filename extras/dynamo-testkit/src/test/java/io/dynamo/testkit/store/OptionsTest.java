@@ -56,36 +56,20 @@ class OptionsTest {
     }
 
     @Test
-    void profile_unknown_errorListsTheKnownOnes() {
-        try (TestCluster cluster = TestCluster.of(3, "profiles.careful.r", "3")) {
-            assertThatThrownBy(() -> cluster.text("a").get("k", Option.profile("carefull")))
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("carefull")
-                    .hasMessageContaining("[careful]");
-        }
-    }
-
-    @Test
-    void option_winsOverProfile_andProfileOverStore() {
-        try (TestCluster cluster = TestCluster.of(3, "profiles.careful.r", "3", "stores.notes.r", "1")) {
+    void option_winsOverStore() {
+        try (TestCluster cluster = TestCluster.of(3, "stores.notes.r", "1")) {
             assertThat(askedBy(cluster)).isZero();
-            assertThat(askedBy(cluster, Option.profile("careful"))).isEqualTo(2);
-            assertThat(askedBy(cluster, Option.profile("careful"), Option.r(2))).isEqualTo(1);
-            assertThat(askedBy(cluster, Option.r(2), Option.profile("careful")))
-                    .as("any option wins over a profile")
-                    .isEqualTo(1);
+            assertThat(askedBy(cluster, Option.r(3))).isEqualTo(2);
+            assertThat(askedBy(cluster, Option.r(3), Option.r(2))).isEqualTo(1);
+            assertThat(askedBy(cluster, Option.r(2))).isEqualTo(1);
             assertThat(askedBy(cluster, Option.askAll())).isEqualTo(2);
         }
     }
 
     @Test
-    void fanOut_canBeSetPerStoreAndPerRequest() {
-        try (TestCluster cluster =
-                TestCluster.of(3, "stores.notes.fan-out", "all", "profiles.cheap.fan-out", "quorum")) {
+    void fanOut_canBeSetPerStore() {
+        try (TestCluster cluster = TestCluster.of(3, "stores.notes.fan-out", "all")) {
             assertThat(askedBy(cluster)).isEqualTo(2);
-            assertThat(askedBy(cluster, Option.profile("cheap"))).isEqualTo(1);
-            assertThat(askedBy(cluster, Option.profile("cheap"), Option.askAll()))
-                    .isEqualTo(2);
         }
     }
 
@@ -97,12 +81,11 @@ class OptionsTest {
             assertThat(durabilities(cluster, Option.w(3), Option.durable(1))).containsOnly(Durability.SYNC);
             assertThat(durabilities(cluster, Option.w(3))).as("that one only").containsOnly(Durability.BUFFERED);
         }
-        try (TestCluster cluster = TestCluster.of(
-                3, "stores.notes.durability", "buffered", "stores.notes.durable", "2", "profiles.lax.durable", "0")) {
+        try (TestCluster cluster =
+                TestCluster.of(3, "stores.notes.durability", "buffered", "stores.notes.durable", "2")) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             assertThat(durabilities(cluster, Option.w(3))).as("of the store").containsOnly(Durability.SYNC);
-            assertThat(durabilities(cluster, Option.w(3), Option.profile("lax")))
-                    .containsOnly(Durability.BUFFERED);
+            assertThat(durabilities(cluster, Option.w(3), Option.durable(0))).containsOnly(Durability.BUFFERED);
         }
     }
 
