@@ -4,8 +4,10 @@ module io.dynamo.api {
     requires static transitive org.jspecify;
 
     exports io.dynamo.api;
+    exports io.dynamo.api.admin;
     exports io.dynamo.api.cart;
     exports io.dynamo.api.document;
+    exports io.dynamo.api.inspect;
     exports io.dynamo.spi;
     // Jackson writes the status report for the dashboard.
     exports io.dynamo.internal to

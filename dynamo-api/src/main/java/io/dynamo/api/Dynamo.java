@@ -1,5 +1,8 @@
 package io.dynamo.api;
 
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.Health;
+
 /**
  * The entry point to a cluster: an embedded {@link DynamoNode}, or a {@code DynamoClient} outside the cluster. Their
  * stores behave alike, so code that takes a {@code Dynamo} runs on either.

@@ -1,11 +1,13 @@
 package io.dynamo.api;
 
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.ClusterView;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
- * Runs one node of a Dynamo cluster inside the application's process. Several nodes may run in one JVM.
+ * Runs one node of a Dynamo cluster inside the application's process. Several nodes may run in one JVM. To look
+ * inside a node, or to listen to its events, see {@link io.dynamo.api.inspect}.
  *
  * <p>Thread: every method may be called by any thread.
  */
@@ -14,7 +16,7 @@ public interface DynamoNode extends Dynamo {
     /**
      * Opens a node from a HOCON, JSON or properties file. Opens its storage, binds its transport, and waits up to
      * {@code cluster.ready-timeout} until enough members are reachable for a quorum. The node may then still recover
-     * data: before another node is stopped, wait until {@link Health#ready()}.
+     * data: before another node is stopped, wait until {@link io.dynamo.api.admin.Health#ready()}.
      *
      * @throws ConfigException if the configuration is wrong; lists every problem found
      * @throws StorageFailedException if the storage cannot be opened or is damaged
@@ -71,22 +73,6 @@ public interface DynamoNode extends Dynamo {
 
     /** {@return the progress of this node's background work, and how far it is throttled} */
     BackgroundWorkStatus backgroundWork();
-
-    /**
-     * Subscribes a listener to this node's events. The listener is called on a thread for application code, with one
-     * event at a time, in the order in which they happened. It may block; a listener that stays slow loses events, and
-     * a {@link NodeEvent.EventsLost} says how many. An exception that it throws is logged.
-     *
-     * @return the subscription, which selects the keys to watch; close it to unsubscribe
-     */
-    EventSubscription listen(Consumer<NodeEvent> listener);
-
-    /**
-     * Returns a view of this node's state and data, for tools.
-     *
-     * @return the same object at every call
-     */
-    NodeInspector inspect();
 
     /**
      * Closes the node. Refuses new requests, lets running ones finish for up to the request timeout, makes the storage

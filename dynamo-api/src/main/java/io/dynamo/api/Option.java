@@ -158,7 +158,7 @@ public sealed interface Option {
 
     /**
      * Marks a put with a context as one sibling of a key from a backup. Merging replicas can take a key beyond
-     * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link RestoreLimits} apply instead.
+     * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link io.dynamo.api.admin.RestoreLimits} apply instead.
      */
     static Option restored() {
         return Flag.RESTORED;

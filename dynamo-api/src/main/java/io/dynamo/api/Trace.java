@@ -9,7 +9,7 @@ import java.util.Locale;
  *
  * <p>Times count from the start of the request, on the clock of the node that reports the trace. The arrival time at
  * another node is therefore an estimate: halfway between a message and its answer. If the nodes share a clock,
- * {@link NodeEvent.RequestServed} gives the exact time.
+ * {@link io.dynamo.api.inspect.NodeEvent.RequestServed} gives the exact time.
  *
  * @param coordinator the node that coordinated the request; empty in {@link #EMPTY}
  * @param preferenceList all members in the order in which they are responsible for the key: the first {@code n} are its

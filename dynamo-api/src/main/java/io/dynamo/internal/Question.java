@@ -1,20 +1,20 @@
 package io.dynamo.internal;
 
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterView;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeInspector.Leaf;
-import io.dynamo.api.NodeInspector.PlacedKey;
-import io.dynamo.api.NodeInspector.Placement;
-import io.dynamo.api.NodeInspector.Root;
-import io.dynamo.api.NodeInspector.TreeNode;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.NodeInspector.Placement;
+import io.dynamo.api.inspect.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
 
 /**
  * A question that a member answers from its own state. It changes nothing, and may arrive twice. Most questions mirror a
- * method of {@link io.dynamo.api.NodeInspector}.
+ * method of {@link io.dynamo.api.inspect.NodeInspector}.
  *
  * @param <A> the type of the answer
  */

@@ -1,16 +1,16 @@
 package io.dynamo.internal;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.ClusterStatus.Finding;
-import io.dynamo.api.ClusterStatus.Shortfall;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Hints;
-import io.dynamo.api.StoreMode;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.ClusterStatus.Finding;
+import io.dynamo.api.admin.ClusterStatus.Shortfall;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Hints;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreQuorum;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

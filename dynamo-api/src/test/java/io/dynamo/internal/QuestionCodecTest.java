@@ -3,9 +3,9 @@ package io.dynamo.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeInspector.Leaf;
-import io.dynamo.api.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
+import io.dynamo.api.inspect.NodeInspector.Root;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;

@@ -1,8 +1,8 @@
 package io.dynamo.metrics;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.MemberStatus.State;
-import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.metrics.NodeStats.Figures;
 import io.micrometer.core.instrument.FunctionCounter;

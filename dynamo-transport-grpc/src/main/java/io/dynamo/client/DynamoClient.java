@@ -1,14 +1,14 @@
 package io.dynamo.client;
 
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.Health;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.Health;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;

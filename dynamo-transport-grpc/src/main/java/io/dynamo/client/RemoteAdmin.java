@@ -1,11 +1,11 @@
 package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;

@@ -2,8 +2,8 @@ package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.FailoverCall.Operation;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.OptionMapper;

@@ -3,14 +3,14 @@ package io.dynamo.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;

@@ -1,6 +1,6 @@
 package io.dynamo.core.antientropy;
 
-import io.dynamo.api.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.core.antientropy.Exchange.Mode;
 import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.antientropy.Timetable.Pair;

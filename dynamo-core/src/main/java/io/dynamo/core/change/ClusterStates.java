@@ -1,6 +1,6 @@
 package io.dynamo.core.change;
 
-import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.api.inspect.NodeEvent.ClusterChanged;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;

@@ -5,7 +5,7 @@ import static io.dynamo.core.codec.Fields.wrap;
 import static io.dynamo.core.codec.ForeignText.checked;
 
 import com.google.protobuf.MessageLite;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.config.StoreDefinition;

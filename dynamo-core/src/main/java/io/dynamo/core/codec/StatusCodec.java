@@ -1,12 +1,12 @@
 package io.dynamo.core.codec;
 
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Hints;
-import io.dynamo.api.NodeStatus.Requests;
-import io.dynamo.api.NodeStatus.Usage;
-import io.dynamo.api.StoreMode;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Hints;
+import io.dynamo.api.admin.NodeStatus.Requests;
+import io.dynamo.api.admin.NodeStatus.Usage;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.wire.StatusProtocol.InspectRequest;

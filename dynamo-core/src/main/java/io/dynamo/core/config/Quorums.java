@@ -1,6 +1,6 @@
 package io.dynamo.core.config;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
 import io.dynamo.core.ring.Placement;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.dynamo.core.config;
 
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 
 /**
  * The part of a store's settings that all nodes share (ADR 0044). Either half may still be open.

@@ -1,6 +1,6 @@
 package io.dynamo.core.config;
 
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;

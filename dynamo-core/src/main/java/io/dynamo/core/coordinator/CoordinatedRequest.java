@@ -1,9 +1,9 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.NodeEvent.Operation;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.replica.StorePolicy;

@@ -1,10 +1,10 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.NodeEvent;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;

@@ -1,12 +1,12 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeEvent.Operation;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.api.Trace.What;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.StoredKey;

@@ -33,7 +33,9 @@ final class WriteLimits {
         long bytes = value == null ? 0 : value.length;
         if (command.restored() && after > 1) {
             long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());
-            store.restoreLimits().checkSiblings(after, kept + bytes);
+            store.restoreLimits().exceededBy(after, kept + bytes).ifPresent(message -> {
+                throw new LimitExceededException(message);
+            });
             return;
         }
         if (after > store.siblingsMax() && after > before) {

@@ -1,6 +1,6 @@
 package io.dynamo.core.datadir;
 
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.ring.Placement;

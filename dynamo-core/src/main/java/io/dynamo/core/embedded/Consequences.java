@@ -1,10 +1,10 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreDrop;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreDrop;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
 import io.dynamo.core.ring.ClusterState;

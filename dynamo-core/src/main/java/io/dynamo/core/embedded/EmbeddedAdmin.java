@@ -1,14 +1,14 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.RecoveryProgress;
-import io.dynamo.api.StoreDrop;
-import io.dynamo.api.StoreQuorum;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.RecoveryProgress;
+import io.dynamo.api.admin.StoreDrop;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
 import io.dynamo.core.embedded.Consequences.Survey;

@@ -1,10 +1,10 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.Health;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;

@@ -2,9 +2,9 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.node.BoundTransport;

@@ -1,9 +1,9 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.NodeInspector.Leaf;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.internal.Inspection;
 import io.dynamo.internal.Question;

@@ -1,9 +1,9 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.antientropy.PartitionTrees;
 import io.dynamo.core.merkle.Digest;

@@ -1,21 +1,22 @@
 package io.dynamo.core.embedded;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.BackgroundWorkStatus;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.Inspectable;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
@@ -38,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@link DynamoNode}: opens stores, reports health and figures, and closes the node. */
-public final class EmbeddedNode implements DynamoNode {
+public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
 

@@ -1,7 +1,7 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.EventSubscription;
-import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.events.EventQueue;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;

@@ -1,12 +1,12 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.EventSubscription;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.LocalRecord.LocalVersion;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeEvent.EventsLost;
-import io.dynamo.api.NodeEvent.RecordChanged;
-import io.dynamo.api.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent.EventsLost;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.internal.Question.Batch;
 import io.dynamo.internal.Question.Events;

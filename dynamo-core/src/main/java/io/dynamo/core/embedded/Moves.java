@@ -1,7 +1,7 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
 import io.dynamo.core.ring.Placement;

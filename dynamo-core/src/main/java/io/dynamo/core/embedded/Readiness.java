@@ -1,7 +1,7 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.Health;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.Health;
 import io.dynamo.internal.CallerTimeout;
 import io.dynamo.spi.NodeRuntime;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.coordinator.ReadPlan;

@@ -1,12 +1,12 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.ClusterStatus.Shortfall;
-import io.dynamo.api.NodeStatus;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.ClusterStatus.Shortfall;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;

@@ -1,12 +1,12 @@
 package io.dynamo.core.events;
 
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeEvent.EventsLost;
-import io.dynamo.api.NodeEvent.HintDelivered;
-import io.dynamo.api.NodeEvent.HintRefused;
-import io.dynamo.api.NodeEvent.HintStored;
-import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.api.NodeEvent.TombstoneRemoved;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent.EventsLost;
+import io.dynamo.api.inspect.NodeEvent.HintDelivered;
+import io.dynamo.api.inspect.NodeEvent.HintRefused;
+import io.dynamo.api.inspect.NodeEvent.HintStored;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

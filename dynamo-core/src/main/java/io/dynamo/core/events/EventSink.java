@@ -1,6 +1,6 @@
 package io.dynamo.core.events;
 
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.spi.NodeRuntime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

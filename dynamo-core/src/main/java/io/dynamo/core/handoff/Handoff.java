@@ -1,7 +1,7 @@
 package io.dynamo.core.handoff;
 
-import io.dynamo.api.NodeEvent.HintDelivered;
-import io.dynamo.api.NodeEvent.HintRefused;
+import io.dynamo.api.inspect.NodeEvent.HintDelivered;
+import io.dynamo.api.inspect.NodeEvent.HintRefused;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.handoff.HandoffRequest.Ending;

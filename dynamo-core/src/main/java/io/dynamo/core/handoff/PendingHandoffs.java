@@ -1,6 +1,6 @@
 package io.dynamo.core.handoff;
 
-import io.dynamo.api.NodeEvent.HintStored;
+import io.dynamo.api.inspect.NodeEvent.HintStored;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.replica.CommitParticipant;

@@ -1,6 +1,6 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.admin.MemberStatus.State;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,7 +1,7 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.MemberStatus.State;
-import io.dynamo.api.NodeEvent.MemberChanged;
+import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.core.events.EventSink;
 import java.util.Collection;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
 import io.dynamo.core.peer.Peer;

@@ -1,7 +1,7 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.peer.Peer;

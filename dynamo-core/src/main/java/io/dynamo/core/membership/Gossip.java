@@ -1,6 +1,6 @@
 package io.dynamo.core.membership;
 
-import io.dynamo.api.NodeEvent.GossipRound;
+import io.dynamo.api.inspect.NodeEvent.GossipRound;
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.recovery.DataDirectoryRegistry;

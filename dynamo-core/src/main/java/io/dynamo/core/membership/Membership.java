@@ -1,6 +1,6 @@
 package io.dynamo.core.membership;
 
-import io.dynamo.api.MemberStatus;
+import io.dynamo.api.admin.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.change.NoticeFilter;
 import io.dynamo.core.codec.ForeignText;

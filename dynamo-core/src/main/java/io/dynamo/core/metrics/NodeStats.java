@@ -1,10 +1,10 @@
 package io.dynamo.core.metrics;
 
-import io.dynamo.api.MemberStatus.State;
-import io.dynamo.api.NodeEvent.HintDelivered;
-import io.dynamo.api.NodeEvent.MemberChanged;
-import io.dynamo.api.NodeEvent.ReplicasCompared;
-import io.dynamo.api.NodeEvent.TombstoneRemoved;
+import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.api.inspect.NodeEvent.HintDelivered;
+import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,6 +1,6 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;

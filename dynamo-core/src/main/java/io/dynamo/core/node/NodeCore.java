@@ -1,16 +1,16 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.BackgroundWorkStatus;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.RestoreLimits;
-import io.dynamo.api.StoreView;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;

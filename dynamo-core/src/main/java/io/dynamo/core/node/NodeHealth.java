@@ -1,10 +1,10 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.ClusterView;
-import io.dynamo.api.Health;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.RecoveryProgress;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.RecoveryProgress;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.handoff.HintQuota;

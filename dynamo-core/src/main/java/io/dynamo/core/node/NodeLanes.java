@@ -1,9 +1,9 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.BackgroundWorkStatus;
-import io.dynamo.api.BackgroundWorkStatus.Kind;
-import io.dynamo.api.BackgroundWorkStatus.Work;
-import io.dynamo.api.RestoreLimits;
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.BackgroundWorkStatus.Kind;
+import io.dynamo.api.admin.BackgroundWorkStatus.Work;
+import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;

@@ -1,7 +1,7 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.NodeEvent.RecoveryChanged;
-import io.dynamo.api.NodeEvent.ThrottleChanged;
+import io.dynamo.api.inspect.NodeEvent.RecoveryChanged;
+import io.dynamo.api.inspect.NodeEvent.ThrottleChanged;
 import io.dynamo.core.events.EventSink;
 
 /**

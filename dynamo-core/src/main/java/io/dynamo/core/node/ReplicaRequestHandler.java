@@ -2,13 +2,13 @@ package io.dynamo.core.node;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.LimitExceededException;
-import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
+import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.WritePlan;

@@ -1,11 +1,11 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Hints;
-import io.dynamo.api.NodeStatus.Requests;
-import io.dynamo.api.NodeStatus.Usage;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Hints;
+import io.dynamo.api.admin.NodeStatus.Requests;
+import io.dynamo.api.admin.NodeStatus.Usage;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.handoff.HintQuota.Waiting;

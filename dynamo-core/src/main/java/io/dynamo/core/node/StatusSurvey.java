@@ -1,6 +1,6 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.NodeStatus;
+import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PeerRequest;

@@ -1,7 +1,7 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.RestoreLimits;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;

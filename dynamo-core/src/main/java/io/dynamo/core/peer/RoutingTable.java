@@ -1,6 +1,6 @@
 package io.dynamo.core.peer;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.spi.NodeRuntime;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.LocalRecord.ClockEntry;
-import io.dynamo.api.LocalRecord.LocalVersion;
-import io.dynamo.api.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.LocalRecord.ClockEntry;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;

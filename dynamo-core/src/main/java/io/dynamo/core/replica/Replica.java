@@ -1,8 +1,8 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.api.LocalRecord;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.StoreDefinitions;

@@ -1,6 +1,6 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.api.RestoreLimits;
+import io.dynamo.api.admin.RestoreLimits;
 
 /**
  * Defines how requests of one store are coordinated.

@@ -1,6 +1,6 @@
 package io.dynamo.core.ring;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.BitSet;

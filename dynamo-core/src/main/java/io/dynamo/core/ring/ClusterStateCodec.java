@@ -1,6 +1,6 @@
 package io.dynamo.core.ring;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;

@@ -1,6 +1,6 @@
 package io.dynamo.core.tombstone;
 
-import io.dynamo.api.NodeEvent.TombstoneRemoved;
+import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;

@@ -1,7 +1,7 @@
 package io.dynamo.core.versioning;
 
-import io.dynamo.api.NodeEvent;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Expiry;
 import java.util.concurrent.TimeUnit;

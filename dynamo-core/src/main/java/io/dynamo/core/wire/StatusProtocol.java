@@ -1,6 +1,6 @@
 package io.dynamo.core.wire;
 
-import io.dynamo.api.NodeStatus;
+import io.dynamo.api.admin.NodeStatus;
 
 /** The messages with which a node collects the state of all members for an operator. */
 public final class StatusProtocol {

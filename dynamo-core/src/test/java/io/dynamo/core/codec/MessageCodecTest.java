@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;

@@ -1,9 +1,9 @@
 package io.dynamo.core.codec;
 
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.StoreMode;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.StatusProtocol.InspectRequest;
 import io.dynamo.core.wire.StatusProtocol.InspectResponse;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;

@@ -1,7 +1,7 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.RestoreLimits;
+import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;

@@ -1,6 +1,6 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.admission.BackgroundThrottle;

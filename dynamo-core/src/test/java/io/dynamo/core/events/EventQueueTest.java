@@ -3,10 +3,10 @@ package io.dynamo.core.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeEvent.EventsLost;
-import io.dynamo.api.NodeEvent.RecoveryChanged;
-import io.dynamo.api.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent.EventsLost;
+import io.dynamo.api.inspect.NodeEvent.RecoveryChanged;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.internal.SystemRuntime;
 import java.lang.management.ManagementFactory;
 import java.util.List;

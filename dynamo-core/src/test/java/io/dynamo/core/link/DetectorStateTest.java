@@ -2,7 +2,7 @@ package io.dynamo.core.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.link.DetectorState.DetectorLimits;
 import io.dynamo.core.link.DetectorState.Observations;
 import java.util.ArrayList;

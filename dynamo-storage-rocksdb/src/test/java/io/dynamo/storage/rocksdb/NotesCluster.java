@@ -11,6 +11,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.inspect.NodeInspector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -73,8 +74,7 @@ final class NotesCluster implements AutoCloseable {
     }
 
     private boolean holds(String node, String key) {
-        return nodes.node(node)
-                .inspect()
+        return NodeInspector.of(nodes.node(node))
                 .record("notes", key)
                 .handle((record, failure) -> failure == null
                         && record.versions().size() == 1

@@ -1,13 +1,13 @@
 package io.dynamo.client.mapping;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreDrop;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreDrop;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.MembershipMember;
 import io.dynamo.client.proto.PartitionMove;

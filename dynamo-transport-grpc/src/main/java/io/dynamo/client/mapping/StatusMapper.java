@@ -1,14 +1,14 @@
 package io.dynamo.client.mapping;
 
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.ClusterStatus.Shortfall;
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Hints;
-import io.dynamo.api.NodeStatus.Requests;
-import io.dynamo.api.NodeStatus.Usage;
-import io.dynamo.api.RestoreLimits;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.ClusterStatus.Shortfall;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Hints;
+import io.dynamo.api.admin.NodeStatus.Requests;
+import io.dynamo.api.admin.NodeStatus.Usage;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.proto.NodeReport;
 import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.client.proto.StoreSettings;

@@ -1,8 +1,8 @@
 package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.Health;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.Health;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.MembershipMapper;
 import io.dynamo.client.mapping.StatusMapper;

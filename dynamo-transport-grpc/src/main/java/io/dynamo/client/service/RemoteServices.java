@@ -1,9 +1,9 @@
 package io.dynamo.client.service;
 
 import com.google.protobuf.MessageLite;
-import io.dynamo.api.Health;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
 import io.dynamo.spi.ByteStore;

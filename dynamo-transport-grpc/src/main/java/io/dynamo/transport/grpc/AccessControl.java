@@ -2,7 +2,7 @@ package io.dynamo.transport.grpc;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.PutRequest;

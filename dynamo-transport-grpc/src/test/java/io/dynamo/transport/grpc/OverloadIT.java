@@ -3,9 +3,9 @@ package io.dynamo.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.Health;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.Health;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.CallProtocol;
 import io.dynamo.client.mapping.ErrorMapper;

@@ -1,9 +1,9 @@
 package io.dynamo.dashboard;
 
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.ShownValues;
 import io.dynamo.dashboard.http.HttpCall;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
@@ -15,6 +14,7 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.internal.Inspection;
 import io.dynamo.internal.Question;

@@ -1,18 +1,18 @@
 package io.dynamo.backup;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Entry;
-import io.dynamo.api.NodeStatus;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
-import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreMode;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreMode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.dynamo.backup;
 
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.internal.Stores;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.dynamo.backup;
 
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

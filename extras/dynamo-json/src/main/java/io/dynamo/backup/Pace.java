@@ -1,11 +1,11 @@
 package io.dynamo.backup;
 
-import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterStatus;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;

@@ -6,9 +6,9 @@ import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.RestoreLimits;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,9 @@ record SavedKey(String store, String key, List<Value> values) {
     void check(RestoreLimits limits) {
         checkSize("key", key.getBytes(StandardCharsets.UTF_8).length, limits.keyBytes());
         values.forEach(value -> checkSize("value", value.bytes.capacity(), limits.valueBytes()));
-        limits.checkSiblings(values.size(), bytes(values));
+        limits.exceededBy(values.size(), bytes(values)).ifPresent(message -> {
+            throw new LimitExceededException(message);
+        });
     }
 
     private static void checkSize(String what, int bytes, int max) {

@@ -11,6 +11,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.sim.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -133,8 +134,7 @@ class ErasingTest {
     @Test
     @Tag("deep")
     void updateBeyondALongCut_thatNobodyReadsForLong_leavesOnlyItsChanges() {
-        String owner = cluster.open("a")
-                .inspect()
+        String owner = NodeInspector.of(cluster.open("a"))
                 .place("profiles", "k")
                 .preferenceList()
                 .get(0);

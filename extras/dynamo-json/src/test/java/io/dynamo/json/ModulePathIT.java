@@ -39,8 +39,10 @@ class ModulePathIT {
         assertThat(exported)
                 .containsExactlyInAnyOrder(
                         "io.dynamo.api",
+                        "io.dynamo.api.admin",
                         "io.dynamo.api.cart",
                         "io.dynamo.api.document",
+                        "io.dynamo.api.inspect",
                         "io.dynamo.backup",
                         "io.dynamo.client",
                         "io.dynamo.dashboard",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.sim.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ class WrongClocksTest {
     private final SimulatedCluster cluster =
             SimulatedCluster.start(1, 5, DynamoConfig.empty().with("cluster.partitions", 16));
     private final List<String> order =
-            cluster.open("a").inspect().place("likes", "post").preferenceList();
+            NodeInspector.of(cluster.open("a")).place("likes", "post").preferenceList();
     private final List<String> fallbacks = order.subList(3, 5);
     private long acknowledged;
 

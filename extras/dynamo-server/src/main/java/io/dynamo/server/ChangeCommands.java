@@ -1,9 +1,9 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreDrop;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreDrop;
+import io.dynamo.api.admin.StoreQuorum;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -4,7 +4,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreMode;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.Stores;

@@ -1,16 +1,16 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterChange;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreDrop;
-import io.dynamo.api.StoreMode;
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreDrop;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.DynamoClient;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dynamo.server;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
+import io.dynamo.api.admin.Health;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.WebServer;
 import io.dynamo.metrics.NodeMetrics;

@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterChange;
+import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.client.DynamoClient;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterStatus.Finding;
+import io.dynamo.api.admin.ClusterStatus.Finding;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.StatusReport;
 import io.dynamo.internal.StatusReport.Figures;

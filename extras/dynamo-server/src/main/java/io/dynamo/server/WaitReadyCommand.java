@@ -1,8 +1,8 @@
 package io.dynamo.server;
 
-import io.dynamo.api.ClusterStatus;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterStatus;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.spi.ConfigUnits;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** Waits until every member answers and is {@linkplain io.dynamo.api.Health#ready ready}. */
+/** Waits until every member answers and is {@linkplain io.dynamo.api.admin.Health#ready ready}. */
 @Command(
         name = "wait-ready",
         description = {

@@ -3,14 +3,14 @@ package io.dynamo.server;
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.client.proto.Membership;

@@ -4,7 +4,6 @@ import static io.dynamo.testkit.ChildProcess.PATIENCE;
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -15,6 +14,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.server.CommandLineCluster.Run;
 import io.dynamo.testkit.FreePorts;
 import java.io.ByteArrayOutputStream;

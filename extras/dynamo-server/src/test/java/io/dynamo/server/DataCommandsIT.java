@@ -9,7 +9,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.json.Counters;

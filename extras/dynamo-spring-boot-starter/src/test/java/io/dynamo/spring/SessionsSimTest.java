@@ -8,6 +8,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.sim.SimulatedCluster;
 import io.dynamo.testkit.sim.SimulationProfile;
 import java.lang.reflect.Proxy;
@@ -37,8 +38,7 @@ class SessionsSimTest {
         // An id of which each side has an owner, and the right side two.
         id = IntStream.range(0, 1_000)
                 .mapToObj(i -> "id-" + i)
-                .filter(key -> cluster.node("a")
-                        .inspect()
+                .filter(key -> NodeInspector.of(cluster.node("a"))
                         .place("sessions", SessionIds.key(key))
                         .preferenceList()
                         .subList(0, 3)

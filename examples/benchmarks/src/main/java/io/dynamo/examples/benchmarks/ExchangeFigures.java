@@ -4,12 +4,13 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.NodeEvent.ReplicasCompared;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.NodeInspector;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -75,7 +76,7 @@ public final class ExchangeFigures {
     private static long digestsToRepair(DynamoNode node, int d) throws InterruptedException {
         BlockingQueue<ReplicasCompared> events = new LinkedBlockingQueue<>();
         Map<Integer, ReplicasCompared> compared = new TreeMap<>();
-        try (EventSubscription subscription = node.listen(event -> {
+        try (EventSubscription subscription = EventSubscription.open(node, event -> {
             if (event instanceof ReplicasCompared comparison) {
                 events.add(comparison);
             }
@@ -83,8 +84,9 @@ public final class ExchangeFigures {
             while (compared.size() < PARTITIONS) {
                 CompletableFuture.allOf(IntStream.range(0, PARTITIONS)
                                 .filter(partition -> !compared.containsKey(partition))
-                                .mapToObj(partition ->
-                                        node.inspect().compareNow(partition).toCompletableFuture())
+                                .mapToObj(partition -> NodeInspector.of(node)
+                                        .compareNow(partition)
+                                        .toCompletableFuture())
                                 .toArray(CompletableFuture<?>[]::new))
                         .join();
                 ReplicasCompared next;

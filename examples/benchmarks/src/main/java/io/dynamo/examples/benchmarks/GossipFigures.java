@@ -1,7 +1,7 @@
 package io.dynamo.examples.benchmarks;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.testkit.sim.SimulatedCluster;
 import io.dynamo.testkit.sim.SimulationProfile;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.dynamo.examples.benchmarks;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -9,6 +8,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.ClusterAdmin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,11 +7,12 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.NodeEvent;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.Mode;
@@ -300,7 +301,7 @@ public final class Overload {
             try (LocalCluster cluster = DynamoNode.local(NODES, config)) {
                 AtomicInteger doubts = new AtomicInteger();
                 for (DynamoNode node : cluster.nodes()) {
-                    var unused = node.listen(event -> {
+                    var unused = EventSubscription.open(node, event -> {
                         if (event instanceof NodeEvent.MemberChanged change && change.to() != MemberStatus.State.UP) {
                             doubts.incrementAndGet();
                         }

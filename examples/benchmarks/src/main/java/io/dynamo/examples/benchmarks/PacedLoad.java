@@ -1,13 +1,13 @@
 package io.dynamo.examples.benchmarks;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.BackgroundWorkStatus;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.BackgroundWorkStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -3,8 +3,9 @@ package io.dynamo.examples.benchmarks;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
@@ -232,7 +233,7 @@ public final class Soak implements AutoCloseable {
                     .mapToLong(statistics::get)
                     .sum();
             for (int product = 0; product < Shop.PRODUCTS; product++) {
-                LocalRecord record = hosts.await(one.node().inspect().record("stock", Shop.product(product)));
+                LocalRecord record = hosts.await(NodeInspector.of(one.node()).record("stock", Shop.product(product)));
                 vector = Math.max(
                         vector, record.clock().size() + record.detached().size());
             }

@@ -10,10 +10,10 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 

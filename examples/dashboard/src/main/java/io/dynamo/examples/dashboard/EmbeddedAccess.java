@@ -1,17 +1,17 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.NodeAccess;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,7 @@ record EmbeddedAccess(DynamoNode node) implements NodeAccess {
 
     @Override
     public Found getFromAll(String key) {
-        int n = node.inspect().place(STORE, key).n();
+        int n = NodeInspector.of(node).place(STORE, key).n();
         return found(store().get(key, Option.r(n), Option.pr(n)));
     }
 
@@ -66,7 +66,7 @@ record EmbeddedAccess(DynamoNode node) implements NodeAccess {
 
     @Override
     public List<PlacedKey> places(List<String> keys) {
-        NodeInspector inspector = node.inspect();
+        NodeInspector inspector = NodeInspector.of(node);
         return keys.stream().map(key -> inspector.place(STORE, key)).toList();
     }
 
@@ -77,7 +77,7 @@ record EmbeddedAccess(DynamoNode node) implements NodeAccess {
 
     @Override
     public NodeInspector inspect() {
-        return node.inspect();
+        return NodeInspector.of(node);
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.ClusterFaults;
@@ -89,7 +89,8 @@ final class InProcessCluster implements ClusterBackend {
     }
 
     private void subscribe(DynamoNode node) {
-        EventSubscription subscription = node.listen(event -> listeners.forEach(listener -> listener.accept(event)));
+        EventSubscription subscription =
+                EventSubscription.open(node, event -> listeners.forEach(listener -> listener.accept(event)));
         subscriptions.put(node.id(), subscription);
         watched.all().forEach(key -> subscription.watch(EmbeddedAccess.STORE, key));
     }

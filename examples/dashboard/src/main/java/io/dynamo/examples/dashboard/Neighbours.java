@@ -2,8 +2,9 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.Option;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -45,7 +46,7 @@ record Neighbours(DynamoNode node) {
     }
 
     private PlacedKey place(String key) {
-        return node.inspect().place(EmbeddedAccess.STORE, key);
+        return NodeInspector.of(node).place(EmbeddedAccess.STORE, key);
     }
 
     /** Waits for all replicas, so that a node that is killed next has missed no write. */

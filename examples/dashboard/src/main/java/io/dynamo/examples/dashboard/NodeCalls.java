@@ -1,10 +1,10 @@
 package io.dynamo.examples.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;

@@ -1,11 +1,11 @@
 package io.dynamo.examples.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
-import io.dynamo.api.NodeInspector;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.dashboard.backend.ClusterFaults;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.http.Failures;
@@ -57,9 +57,10 @@ final class NodeMain implements NodeControl {
         this.faults = new ClusterFaults();
         this.node = DynamoNode.open(
                 SlowStorageProvider.around(config, faults).with("transport.faulty.faults", faults.name()));
-        this.events = node.listen(event -> send(0, event.getClass().getSimpleName(), event));
+        this.events =
+                EventSubscription.open(node, event -> send(0, event.getClass().getSimpleName(), event));
         offer(NodeAccess.class, new EmbeddedAccess(node));
-        offer(NodeInspector.class, node.inspect());
+        offer(NodeInspector.class, NodeInspector.of(node));
         offer(ClusterAdmin.class, node.admin());
         offer(NodeControl.class, this);
     }

@@ -1,6 +1,6 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.http.Problem;
 import java.io.BufferedReader;

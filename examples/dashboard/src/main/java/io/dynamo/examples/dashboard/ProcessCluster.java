@@ -1,7 +1,7 @@
 package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.ClusterFaults;
 import io.dynamo.dashboard.backend.NodeAccess;

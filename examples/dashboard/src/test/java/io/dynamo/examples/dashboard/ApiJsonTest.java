@@ -3,10 +3,10 @@ package io.dynamo.examples.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.dashboard.Dashboard;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,7 @@ class OverviewPageIT extends PageFixture {
 
     private static long partitionsOf(String owner, DynamoNode node) {
         return keys().filter(key -> owners(node, key).contains(owner))
-                .map(key -> node.inspect().place("notes", key).partition())
+                .map(key -> NodeInspector.of(node).place("notes", key).partition())
                 .distinct()
                 .count();
     }
@@ -120,6 +121,6 @@ class OverviewPageIT extends PageFixture {
     }
 
     private static List<String> owners(DynamoNode node, String key) {
-        return node.inspect().place("notes", key).preferenceList().subList(0, 3);
+        return NodeInspector.of(node).place("notes", key).preferenceList().subList(0, 3);
     }
 }

@@ -137,7 +137,8 @@ class ReplayPageIT extends PageFixture {
 
         Path source = Files.writeString(
                 directory.resolve("Actions.java"),
-                "import io.dynamo.api.*; class Actions { void run(LocalCluster cluster, DynamoNode node, Store<String> store) {"
+                "import io.dynamo.api.*; import io.dynamo.api.admin.*; import io.dynamo.api.inspect.*;"
+                        + " class Actions { void run(LocalCluster cluster, DynamoNode node, Store<String> store) {"
                         + String.join("\n", code("Java").allTextContents()) + "}}");
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
                 .isZero();

@@ -4,9 +4,9 @@ import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import org.junit.jupiter.api.AfterEach;

@@ -1,8 +1,8 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.api.Health;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.admin.Health;
 import io.dynamo.dashboard.http.OriginCheck;
 import io.dynamo.dashboard.http.Problem;
 import io.javalin.Javalin;

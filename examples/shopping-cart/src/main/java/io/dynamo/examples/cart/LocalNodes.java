@@ -1,11 +1,11 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.Health;
 import io.dynamo.api.cart.AddWinsCart;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.api.ClusterView;
-import io.dynamo.api.Health;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.MemberStatus.State;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.MemberStatus.State;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.backend;
 
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
 import java.util.List;

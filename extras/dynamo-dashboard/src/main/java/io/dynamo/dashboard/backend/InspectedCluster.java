@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.backend;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterView;
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.Failures;

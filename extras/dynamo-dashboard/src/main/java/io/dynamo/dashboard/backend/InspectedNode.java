@@ -1,13 +1,13 @@
 package io.dynamo.dashboard.backend;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.Context;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.StoreQuorum;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.Question;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.dynamo.dashboard.backend;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.Context;
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,15 +1,15 @@
 package io.dynamo.dashboard.model;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterView;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.NodeInspector.Placement;
-import io.dynamo.api.RecoveryProgress;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterView;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.RecoveryProgress;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Daemons;

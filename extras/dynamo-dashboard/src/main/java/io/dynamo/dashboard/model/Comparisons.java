@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.NodeIds;
 import java.util.LinkedHashMap;
 import java.util.List;

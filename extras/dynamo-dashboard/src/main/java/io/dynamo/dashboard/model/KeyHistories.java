@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import io.dynamo.dashboard.http.Json;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.LocalRecord.ClockEntry;
-import io.dynamo.api.LocalRecord.LocalVersion;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.LocalRecord.ClockEntry;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Json;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Requests;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Requests;
 import io.dynamo.internal.StatusReport;
 import java.time.Duration;
 import java.util.ArrayDeque;

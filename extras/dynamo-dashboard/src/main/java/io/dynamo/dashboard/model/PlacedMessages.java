@@ -1,9 +1,9 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Trace.Message;
 import io.dynamo.api.Trace.What;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

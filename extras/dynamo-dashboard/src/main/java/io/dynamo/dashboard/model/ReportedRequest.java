@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Trace.Message;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

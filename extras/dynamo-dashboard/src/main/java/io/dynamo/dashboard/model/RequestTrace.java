@@ -1,9 +1,9 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeEvent;
 import io.dynamo.api.Trace;
 import io.dynamo.api.Trace.Message;
 import io.dynamo.api.Trace.What;
+import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.NodeIds;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.dashboard.backend.NodeIds;
 import java.util.ArrayList;
 import java.util.Comparator;

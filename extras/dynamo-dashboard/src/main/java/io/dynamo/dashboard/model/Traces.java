@@ -1,11 +1,11 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeEvent.Operation;
-import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Trace.Message;
 import io.dynamo.api.Trace.What;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.inspect.NodeEvent.Operation;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

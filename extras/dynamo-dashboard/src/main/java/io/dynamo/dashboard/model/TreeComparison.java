@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.NodeInspector;
-import io.dynamo.api.NodeInspector.Leaf;
-import io.dynamo.api.NodeInspector.TreeNode;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
+import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import io.dynamo.dashboard.backend.NodeAccess;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.MemberStatus.State;
-import io.dynamo.api.NodeEvent.MemberChanged;
+import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.EventLog.Kind;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Context;
-import io.dynamo.api.NodeEvent.Operation;
-import io.dynamo.api.NodeInspector.PlacedKey;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.inspect.NodeEvent.Operation;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;

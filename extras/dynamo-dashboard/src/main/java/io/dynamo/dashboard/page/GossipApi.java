@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;

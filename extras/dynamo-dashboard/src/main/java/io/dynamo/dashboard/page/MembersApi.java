@@ -1,11 +1,11 @@
 package io.dynamo.dashboard.page;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;

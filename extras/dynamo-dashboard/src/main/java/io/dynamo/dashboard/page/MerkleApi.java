@@ -1,8 +1,8 @@
 package io.dynamo.dashboard.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.NodeInspector.PlacedKey;
-import io.dynamo.api.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;

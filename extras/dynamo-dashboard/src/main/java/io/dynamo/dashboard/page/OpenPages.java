@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.page;
 
-import io.dynamo.api.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.backend.InspectedCluster;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.HttpCall;

@@ -1,9 +1,9 @@
 package io.dynamo.dashboard.page;
 
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.NodeInspector.PlacedKey;
-import io.dynamo.api.NodeInspector.Placement;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;

@@ -38,10 +38,10 @@ function java({ method, path, body }, cluster) {
   }
   if (route === "gossip") {
     const { n, w } = cluster.config;
-    return `cluster.node(${node(body.node)}).inspect().changeByGossip(new StoreQuorum("data", ${n}, ${body.r}, ${w}));`;
+    return `NodeInspector.of(cluster.node(${node(body.node)})).changeByGossip(new StoreQuorum("data", ${n}, ${body.r}, ${w}));`;
   }
   const owner = cluster.primaries(body?.key).find((id) => cluster.isUp(id));
-  return route === "merkle/compare" && body?.key && owner ? `cluster.node(${node(owner)}).inspect().compareNow(${cluster.partitionOf(body.key)});` : "";
+  return route === "merkle/compare" && body?.key && owner ? `NodeInspector.of(cluster.node(${node(owner)})).compareNow(${cluster.partitionOf(body.key)});` : "";
 }
 
 /** @param {Call} call */

@@ -2,7 +2,7 @@ package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.NodeEvent.ClusterChanged;
+import io.dynamo.api.inspect.NodeEvent.ClusterChanged;
 import io.dynamo.dashboard.model.GossipNews.Informed;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.dynamo.dashboard.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.LocalRecord;
-import io.dynamo.api.LocalRecord.ClockEntry;
-import io.dynamo.api.LocalRecord.LocalVersion;
+import io.dynamo.api.inspect.LocalRecord;
+import io.dynamo.api.inspect.LocalRecord.ClockEntry;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -2,15 +2,15 @@ package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.Health;
-import io.dynamo.api.NodeStatus;
-import io.dynamo.api.NodeStatus.Requests;
-import io.dynamo.api.NodeStatus.Usage;
-import io.dynamo.api.RestoreLimits;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.NodeStatus;
+import io.dynamo.api.admin.NodeStatus.Requests;
+import io.dynamo.api.admin.NodeStatus.Usage;
+import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.dashboard.model.Overview.Point;
 import java.time.Duration;
 import java.util.List;

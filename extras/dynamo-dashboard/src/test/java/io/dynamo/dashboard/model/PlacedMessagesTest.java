@@ -3,12 +3,12 @@ package io.dynamo.dashboard.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.dynamo.api.NodeEvent.Operation;
-import io.dynamo.api.NodeEvent.RequestDone;
-import io.dynamo.api.NodeEvent.RequestServed;
 import io.dynamo.api.Trace;
 import io.dynamo.api.Trace.Message;
 import io.dynamo.api.Trace.What;
+import io.dynamo.api.inspect.NodeEvent.Operation;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.api.inspect.NodeEvent.RequestServed;
 import io.dynamo.dashboard.model.RequestTrace.Replica;
 import io.dynamo.dashboard.model.RequestTrace.Step;
 import java.time.Duration;

@@ -2,13 +2,13 @@ package io.dynamo.testkit.sim;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.Health;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;

@@ -1,6 +1,6 @@
 package io.dynamo.testkit.sim;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;

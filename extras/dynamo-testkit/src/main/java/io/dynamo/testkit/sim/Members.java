@@ -1,6 +1,6 @@
 package io.dynamo.testkit.sim;
 
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.ClusterState;

@@ -3,10 +3,10 @@ package io.dynamo.testkit.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.BackgroundWorkStatus;
-import io.dynamo.api.BackgroundWorkStatus.Kind;
-import io.dynamo.api.BackgroundWorkStatus.Work;
 import io.dynamo.api.Context;
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.BackgroundWorkStatus.Kind;
+import io.dynamo.api.admin.BackgroundWorkStatus.Work;
 import io.dynamo.core.admission.BackgroundThrottle;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.testkit.scripted.TestCluster;

@@ -6,6 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestEngine;
@@ -114,7 +115,7 @@ final class CheckedLoad {
     }
 
     private boolean isOwner(String id, String key) {
-        return cluster.node(id).inspect().place("notes", key).preferenceList().stream()
+        return NodeInspector.of(cluster.node(id)).place("notes", key).preferenceList().stream()
                 .limit(N)
                 .anyMatch(id::equals);
     }

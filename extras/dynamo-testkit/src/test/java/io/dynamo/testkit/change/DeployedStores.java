@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
-import io.dynamo.api.ClusterAdmin;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.StoreMode;
-import io.dynamo.api.StoreView;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.api.admin.StoreView;
 import io.dynamo.testkit.sim.VirtualHosts;
 import java.time.Duration;
 import java.util.ArrayList;

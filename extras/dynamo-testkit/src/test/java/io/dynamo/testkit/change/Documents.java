@@ -3,9 +3,10 @@ package io.dynamo.testkit.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.document.Document;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.sim.Simulation;
 import io.dynamo.testkit.sim.SimulationProfile;
 import io.dynamo.testkit.sim.VirtualHosts;
@@ -211,8 +212,7 @@ public final class Documents {
      */
     private void cut() {
         List<String> ids = shuffled();
-        List<String> list = cluster.node(ids.get(0))
-                .inspect()
+        List<String> list = NodeInspector.of(cluster.node(ids.get(0)))
                 .place(DocumentLoad.STORE, "kept")
                 .preferenceList();
         String last = list.get(list.size() - 1);
@@ -242,8 +242,7 @@ public final class Documents {
     private void missSettling() {
         DocumentLoad load = loads.get(random.nextInt(loads.size()));
         List<String> others = shuffled();
-        String owner = cluster.node(others.get(0))
-                .inspect()
+        String owner = NodeInspector.of(cluster.node(others.get(0)))
                 .place(DocumentLoad.STORE, load.key)
                 .preferenceList()
                 .get(0);

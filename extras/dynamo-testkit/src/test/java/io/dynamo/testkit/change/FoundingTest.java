@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.sim.VirtualHosts;
 import java.time.Duration;

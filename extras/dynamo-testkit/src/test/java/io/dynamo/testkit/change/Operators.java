@@ -3,10 +3,10 @@ package io.dynamo.testkit.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.scripted.TestEngine;
 import io.dynamo.testkit.sim.Simulation;

@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterChange;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
@@ -51,8 +52,10 @@ class PlanTest {
 
     private static long keysIn(LocalCluster cluster, int partition, int keys) {
         return IntStream.range(0, keys)
-                .filter(i ->
-                        cluster.node("a").inspect().place("notes", "key" + i).partition() == partition)
+                .filter(i -> NodeInspector.of(cluster.node("a"))
+                                .place("notes", "key" + i)
+                                .partition()
+                        == partition)
                 .count();
     }
 
@@ -83,8 +86,7 @@ class PlanTest {
         try (LocalCluster cluster = DynamoNode.local(5, FEW_PARTITIONS)) {
             String key = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
-                    .filter(one -> cluster.node("a")
-                                    .inspect()
+                    .filter(one -> NodeInspector.of(cluster.node("a"))
                                     .place("notes", one)
                                     .preferenceList()
                                     .indexOf("a")
@@ -103,8 +105,7 @@ class PlanTest {
                     .singleElement()
                     .satisfies(move -> {
                         assertThat(move.partition())
-                                .isEqualTo(cluster.node("a")
-                                        .inspect()
+                                .isEqualTo(NodeInspector.of(cluster.node("a"))
                                         .place("notes", key)
                                         .partition());
                         assertThat(move.keys()).isOne();

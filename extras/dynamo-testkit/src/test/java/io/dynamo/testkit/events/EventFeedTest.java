@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.NodeEvent.EventsLost;
-import io.dynamo.api.NodeEvent.RecordChanged;
-import io.dynamo.api.NodeEvent.ReplicasCompared;
-import io.dynamo.api.NodeEvent.RequestDone;
 import io.dynamo.api.Option;
+import io.dynamo.api.inspect.NodeEvent.EventsLost;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.internal.Inspection;
 import io.dynamo.internal.Question;
 import io.dynamo.internal.Question.Batch;

@@ -5,7 +5,7 @@ import static io.dynamo.testkit.handoff.HintsTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.KeySpace;

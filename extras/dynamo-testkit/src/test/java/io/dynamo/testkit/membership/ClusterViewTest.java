@@ -3,9 +3,9 @@ package io.dynamo.testkit.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberStatus;
-import io.dynamo.api.MemberStatus.State;
 import io.dynamo.api.Option;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;

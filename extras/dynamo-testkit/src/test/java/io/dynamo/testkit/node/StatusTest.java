@@ -5,12 +5,12 @@ import static io.dynamo.testkit.handoff.HintsTest.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin;
-import io.dynamo.api.ClusterStatus;
-import io.dynamo.api.ClusterStatus.Finding;
 import io.dynamo.api.Context;
-import io.dynamo.api.NodeStatus;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.api.admin.ClusterStatus.Finding;
+import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.testkit.scripted.TestCluster;

@@ -2,7 +2,7 @@ package io.dynamo.testkit.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;

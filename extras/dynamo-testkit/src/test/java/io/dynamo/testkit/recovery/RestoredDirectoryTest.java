@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.api.RecoveryProgress;
+import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.spi.KeySpace;

@@ -3,12 +3,12 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.util.List;

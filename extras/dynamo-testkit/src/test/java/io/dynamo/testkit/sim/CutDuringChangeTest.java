@@ -3,11 +3,11 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin.Phase;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.core.ring.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;

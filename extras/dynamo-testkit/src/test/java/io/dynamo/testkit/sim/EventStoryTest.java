@@ -3,14 +3,15 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.NodeEvent;
-import io.dynamo.api.NodeEvent.HintDelivered;
-import io.dynamo.api.NodeEvent.HintStored;
-import io.dynamo.api.NodeEvent.MemberChanged;
-import io.dynamo.api.NodeEvent.RecordChanged;
-import io.dynamo.api.NodeEvent.RequestDone;
 import io.dynamo.api.Option;
 import io.dynamo.api.Trace;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.api.inspect.NodeEvent.HintDelivered;
+import io.dynamo.api.inspect.NodeEvent.HintStored;
+import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,7 +66,8 @@ class EventStoryTest {
     }
 
     private void listen(String id) {
-        Objects.requireNonNull(story.cluster.node(id)).listen(this::hear).watch("things", KEY);
+        EventSubscription.open(Objects.requireNonNull(story.cluster.node(id)), this::hear)
+                .watch("things", KEY);
         story.quiet();
     }
 

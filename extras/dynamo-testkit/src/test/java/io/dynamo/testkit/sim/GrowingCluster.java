@@ -6,7 +6,7 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Placement;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.EventSubscription;
-import io.dynamo.api.NodeEvent.RecordChanged;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.ring.ClusterState;
@@ -341,7 +341,7 @@ class GrowingTest extends GrowingCluster {
         open(3, 3);
         write("k");
         Map<String, Boolean> isStored = new TreeMap<>();
-        EventSubscription events = cluster.node("a").listen(event -> {
+        EventSubscription events = EventSubscription.open(cluster.node("a"), event -> {
             if (event instanceof RecordChanged changed) {
                 isStored.put(
                         changed.record().key(), !changed.record().versions().isEmpty());

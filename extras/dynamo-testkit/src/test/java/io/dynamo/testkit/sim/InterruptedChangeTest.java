@@ -3,10 +3,10 @@ package io.dynamo.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterChange;
-import io.dynamo.api.MemberChange;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterChange;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;

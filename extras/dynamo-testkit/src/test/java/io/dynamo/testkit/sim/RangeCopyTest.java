@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.scripted.TestCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -41,8 +42,8 @@ class CallerErrorTest {
             "update", (on, key) -> on.store.update(key, old -> Optional.of("x")),
             "async get", (on, key) -> on.store.async().get(key),
             "async put", (on, key) -> on.store.async().put(key, "x", Context.none()),
-            "show record", (on, key) -> on.node.inspect().record("notes", key),
-            "show tree", (on, key) -> on.node.inspect().tree("notes", key.hashCode() & 0xff, ""),
+            "show record", (on, key) -> NodeInspector.of(on.node).record("notes", key),
+            "show tree", (on, key) -> NodeInspector.of(on.node).tree("notes", key.hashCode() & 0xff, ""),
             "watch", (on, key) -> on.events.watch("notes", key),
             "change members", (on, key) -> on.node.admin().change(MemberChange.remove("nobody")));
 
@@ -68,7 +69,7 @@ class CallerErrorTest {
             }
 
             Target target =
-                    new Target(cluster.node("a"), store, cluster.node("a").listen(event -> {}));
+                    new Target(cluster.node("a"), store, EventSubscription.open(cluster.node("a"), event -> {}));
             run(() -> onTheWay(target, OPERATIONS.get(operation), 0));
             AtomicInteger atTheEnd = new AtomicInteger();
             run(() -> atTheEnd(target, OPERATIONS.get(operation), atTheEnd));

@@ -7,13 +7,14 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.EventSubscription;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.NodeInspector;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.Inspectable;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.contract.NullArguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,10 +50,11 @@ class NullArgumentsOfANodeTest {
             List<String> wrong = new ArrayList<>();
             wrong.addAll(NullArguments.notRefused(LocalCluster.class, cluster, SAMPLES));
             wrong.addAll(NullArguments.notRefused(DynamoNode.class, node, SAMPLES));
-            wrong.addAll(NullArguments.notRefused(NodeInspector.class, node.inspect(), SAMPLES));
+            wrong.addAll(NullArguments.notRefused(NodeInspector.class, NodeInspector.of(node), SAMPLES));
+            wrong.addAll(NullArguments.notRefused(Inspectable.class, Inspectable.of(node), SAMPLES));
             wrong.addAll(NullArguments.notRefused(Store.class, store, SAMPLES));
             wrong.addAll(NullArguments.notRefused(AsyncStore.class, store.async(), SAMPLES));
-            try (EventSubscription events = node.listen(event -> {})) {
+            try (EventSubscription events = EventSubscription.open(node, event -> {})) {
                 wrong.addAll(NullArguments.notRefused(EventSubscription.class, events, SAMPLES));
             }
             assertThat(wrong).isEmpty();

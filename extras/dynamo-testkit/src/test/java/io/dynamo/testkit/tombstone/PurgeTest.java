@@ -3,11 +3,11 @@ package io.dynamo.testkit.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.MemberChange;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.StoreQuorum;
+import io.dynamo.api.admin.MemberChange;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;

@@ -1,4 +1,4 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,8 @@
-package io.dynamo.api;
+package io.dynamo.api.inspect;
 
+import io.dynamo.api.Trace;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +41,7 @@ public sealed interface NodeEvent {
      * <p>A write that this node forwarded is reported twice, here and by its coordinator. Here
      * {@code trace.coordinator()} is the other node.
      *
-     * @param writeId the id of a write, as in {@link WriteResult#id}; empty for a read
+     * @param writeId the id of a write, as in {@link io.dynamo.api.WriteResult#id}; empty for a read
      * @param request its number at this node, which each {@link RequestServed} repeats; 0 if no other node was asked
      * @param problem why it failed, in words; empty if it succeeded
      * @param trace its messages, late ones included
@@ -152,9 +155,9 @@ public sealed interface NodeEvent {
     record GossipRound(String node, Instant at, String to, boolean changed) implements NodeEvent {}
 
     /**
-     * This node has learned the next step of a {@link ClusterChange} (Dynamo §4.8.1).
+     * This node has learned the next step of a {@link io.dynamo.api.admin.ClusterChange} (Dynamo §4.8.1).
      *
-     * @param number the step, as in {@link ClusterAdmin.Membership#number}
+     * @param number the step, as in {@link io.dynamo.api.admin.ClusterAdmin.Membership#number}
      * @param learnedFrom the id of the member that reported the step; empty if this node leads the change
      */
     record ClusterChanged(String node, Instant at, long number, String learnedFrom) implements NodeEvent {}

@@ -1,12 +1,12 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterStatus.Finding;
-import io.dynamo.api.ClusterStatus.Shortfall;
-import io.dynamo.api.NodeStatus.Hints;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterStatus.Finding;
+import io.dynamo.api.admin.ClusterStatus.Shortfall;
+import io.dynamo.api.admin.NodeStatus.Hints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
 /**
  * What all nodes know about a store.

@@ -1,4 +1,4 @@
-package io.dynamo.api;
+package io.dynamo.api.inspect;
 
 import java.time.Instant;
 import java.util.List;

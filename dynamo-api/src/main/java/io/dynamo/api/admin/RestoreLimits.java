@@ -1,7 +1,9 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
+
+import java.util.Optional;
 
 /**
- * The limits of a key that is written with {@link Option#restored()}.
+ * The limits of a key that is written with {@link io.dynamo.api.Option#restored()}.
  *
  * @param keyBytes {@code limits.key}
  * @param valueBytes {@code limits.value}
@@ -17,13 +19,14 @@ public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int tota
     /**
      * Checks the number and the total size of a key's siblings.
      *
-     * @throws LimitExceededException if one is too large
+     * @return the message for the limit that they exceed; empty if they fit
      */
-    public void checkSiblings(int count, long bytes) {
+    public Optional<String> exceededBy(int count, long bytes) {
         if (count > siblings || bytes > totalBytes) {
-            throw new LimitExceededException(count + " siblings of " + bytes + " bytes in all; allowed in a restore: "
+            return Optional.of(count + " siblings of " + bytes + " bytes in all; allowed in a restore: "
                     + siblings + " of " + totalBytes + " bytes (" + FACTOR
                     + " times limits.siblings-max and limits.record, within transport.grpc.queue-bytes)");
         }
+        return Optional.empty();
     }
 }

@@ -1,5 +1,7 @@
-package io.dynamo.api;
+package io.dynamo.api.inspect;
 
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.admin.StoreQuorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +13,15 @@ import java.util.concurrent.CompletionStage;
  * <p>Thread: any.
  */
 public interface NodeInspector {
+
+    /**
+     * {@return the inspector of a node}
+     *
+     * @throws IllegalArgumentException if the node is a wrapper that is not {@link Inspectable}
+     */
+    static NodeInspector of(DynamoNode node) {
+        return Inspectable.of(node).inspect();
+    }
 
     /** {@return which member owns which partition of the ring (Dynamo §4.2, §6.2)} */
     Placement placement();
@@ -71,11 +82,11 @@ public interface NodeInspector {
     void postponeComparisons(int partition, Duration time);
 
     /**
-     * Changes N, R and W as {@link ClusterAdmin#change} does, but announces the result to no other member. They learn
+     * Changes N, R and W as {@link io.dynamo.api.admin.ClusterAdmin#change} does, but announces the result to no other member. They learn
      * it by gossip (Dynamo §4.8.1), as they do when an announcement is lost. If most of them have not heard of it after four
      * seconds, they repeat the vote and announce it.
      *
-     * @return the number of the change, once a majority has agreed; fails as {@link ClusterAdmin#change} does
+     * @return the number of the change, once a majority has agreed; fails as {@link io.dynamo.api.admin.ClusterAdmin#change} does
      */
     CompletionStage<Long> changeByGossip(StoreQuorum quorum);
 

@@ -1,15 +1,15 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
-import io.dynamo.api.ClusterAdmin.Move;
-import io.dynamo.api.ClusterAdmin.Phase;
-import io.dynamo.api.ClusterStatus.Finding;
-import io.dynamo.api.NodeStatus.Hints;
-import io.dynamo.api.NodeStatus.Requests;
-import io.dynamo.api.NodeStatus.Usage;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.ClusterStatus.Finding;
+import io.dynamo.api.admin.NodeStatus.Hints;
+import io.dynamo.api.admin.NodeStatus.Requests;
+import io.dynamo.api.admin.NodeStatus.Usage;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;

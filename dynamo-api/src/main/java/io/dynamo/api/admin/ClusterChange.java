@@ -1,4 +1,4 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
 /** A change of the running cluster, for {@link ClusterAdmin}: of its members, or of a store. */
 public sealed interface ClusterChange permits MemberChange, StoreQuorum, StoreDrop {}

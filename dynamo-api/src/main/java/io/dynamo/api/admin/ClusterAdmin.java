@@ -1,4 +1,4 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -36,8 +36,8 @@ public interface ClusterAdmin {
      * Asks every member for its state. Waits 3 s at most, and not at all for a member without a link.
      *
      * @return the answers, each made after this call began. A member that is down does not make it fail. Completed
-     *     exceptionally with an {@link UnavailableException} if the node is closed, or a remote client reaches no node;
-     *     or with an {@link OverloadedException} if the node is collecting 64 reports already
+     *     exceptionally with an {@link io.dynamo.api.UnavailableException} if the node is closed, or a remote client reaches no node;
+     *     or with an {@link io.dynamo.api.OverloadedException} if the node is collecting 64 reports already
      */
     CompletionStage<ClusterStatus> status();
 
@@ -48,7 +48,7 @@ public interface ClusterAdmin {
      * @return the members and moves at the start of the change. Completed exceptionally with an
      *     {@link IllegalArgumentException} if the change is not possible, such as the departure of the last member;
      *     with an {@link IllegalStateException} if another change is about to end, or no node answers; or with an
-     *     {@link OverloadedException} if the node is computing eight plans already
+     *     {@link io.dynamo.api.OverloadedException} if the node is computing eight plans already
      */
     CompletionStage<Membership> plan(ClusterChange change);
 

@@ -1,7 +1,7 @@
-package io.dynamo.api;
+package io.dynamo.api.admin;
 
-import io.dynamo.api.ClusterAdmin.Member;
-import io.dynamo.api.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,0 +1,37 @@
+package io.dynamo.api.inspect;
+
+import io.dynamo.api.DynamoNode;
+import java.util.function.Consumer;
+
+/**
+ * The connection between a node and a listener.
+ *
+ * <p>Thread: any.
+ */
+public interface EventSubscription extends AutoCloseable {
+
+    /**
+     * Subscribes a listener to a node's events. The listener is called on a thread for application code, with one
+     * event at a time, in the order in which they happened. It may block; a listener that stays slow loses events, and
+     * a {@link NodeEvent.EventsLost} says how many. An exception that it throws is logged.
+     *
+     * @return the subscription, which selects the keys to watch; close it to unsubscribe
+     * @throws IllegalArgumentException if the node is a wrapper that is not {@link Inspectable}
+     */
+    static EventSubscription open(DynamoNode node, Consumer<NodeEvent> listener) {
+        return Inspectable.of(node).listen(listener);
+    }
+
+    /**
+     * Subscribes to {@link NodeEvent.RecordChanged} events of a key: one soon, with the current record, and one after
+     * each change. Idempotent.
+     */
+    void watch(String store, String key);
+
+    /** Stops watching a key. */
+    void unwatch(String store, String key);
+
+    /** Ends the subscription. The listener may still get the event that is being delivered. Idempotent. */
+    @Override
+    void close();
+}

@@ -1,0 +1,28 @@
+package io.dynamo.api.inspect;
+
+import io.dynamo.api.DynamoNode;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Connects a node to this package. Every node that the library opens implements it. */
+public interface Inspectable {
+
+    /**
+     * {@return the node itself}
+     *
+     * @throws IllegalArgumentException if it does not implement this interface
+     */
+    static Inspectable of(DynamoNode node) {
+        if (Objects.requireNonNull(node, "node") instanceof Inspectable inspectable) {
+            return inspectable;
+        }
+        throw new IllegalArgumentException(
+                "cannot inspect a " + node.getClass().getName() + "; pass the node that DynamoNode.open returned");
+    }
+
+    /** Implements {@link NodeInspector#of}. */
+    NodeInspector inspect();
+
+    /** Implements {@link EventSubscription#open}. */
+    EventSubscription listen(Consumer<NodeEvent> listener);
+}
