@@ -210,7 +210,7 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 write,
-                new CoordinatePutRequest.Quorum(in.getW(), in.getPw(), in.getDurable()));
+                new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable()));
     }
 
     private static Wire.Answer encode(ReplicaAnswer answer) {

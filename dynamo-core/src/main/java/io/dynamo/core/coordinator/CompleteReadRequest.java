@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class CompleteReadRequest extends PendingRequest {
     private static final int RESENDS = 4;
 
-    private final Coordinator home;
+    private final Coordinator coordinator;
     private final StoredKey key;
     private final CompletableFuture<CoordinatedRead> result;
     private final RoutingTable routing;
@@ -33,18 +33,19 @@ final class CompleteReadRequest extends PendingRequest {
     private final List<String> answered = new ArrayList<>();
     private VersionSet merged = VersionSet.EMPTY;
 
-    CompleteReadRequest(Coordinator home, StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
-        super(home.requests(), timeoutNanos);
-        this.home = home;
+    CompleteReadRequest(
+            Coordinator coordinator, StoredKey key, long timeoutNanos, CompletableFuture<CoordinatedRead> result) {
+        super(coordinator.requests(), timeoutNanos);
+        this.coordinator = coordinator;
         this.key = key;
         this.result = result;
-        this.routing = home.routing();
+        this.routing = coordinator.routing();
     }
 
     void start() {
         PreferenceList list = PreferenceList.of(routing, key.store(), key.partition());
         for (Peer member : routing.members()) {
-            if (member.isSelf() ? home.isRecovering(key.store(), key.partition()) : !member.isUp()) {
+            if (member.isSelf() ? coordinator.isRecovering(key.store(), key.partition()) : !member.isUp()) {
                 fail("member " + member.id() + " is down or recovering");
                 return;
             }
@@ -56,7 +57,7 @@ final class CompleteReadRequest extends PendingRequest {
 
     /** Asks those of the current group that have not answered, or else the next group. */
     private void ask() {
-        if (routing.isMoving() || routing.digest() != home.routing().digest()) {
+        if (routing.isMoving() || routing.digest() != coordinator.routing().digest()) {
             fail("partitions are moving");
             return;
         }
@@ -74,7 +75,7 @@ final class CompleteReadRequest extends PendingRequest {
         requests.wakeBy(wakeNanos);
         for (Peer member : List.copyOf(asked)) {
             if (member.isSelf()) {
-                home.replica().read(key, (set, failure) -> take(member, set, failure));
+                coordinator.replica().read(key, (set, failure) -> take(member, set, failure));
             } else {
                 send(member, new GetReplicaRequest(key.store(), key.key(), Optional.empty()));
             }

@@ -18,14 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class CoordinatedRequest extends PendingRequest {
 
-    final Coordinator home;
+    final Coordinator coordinator;
     final StorePolicy store;
     /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
 
-    CoordinatedRequest(Coordinator home, StorePolicy store, long timeoutNanos, @Nullable TraceRecorder recorder) {
-        super(home.requests(), timeoutNanos);
-        this.home = home;
+    CoordinatedRequest(
+            Coordinator coordinator, StorePolicy store, long timeoutNanos, @Nullable TraceRecorder recorder) {
+        super(coordinator.requests(), timeoutNanos);
+        this.coordinator = coordinator;
         this.store = store;
         this.recorder = recorder;
     }
@@ -43,14 +44,14 @@ abstract class CoordinatedRequest extends PendingRequest {
     /** Records a successful read and its sibling count. */
     final void read(StoredKey key, int versions) {
         long nanos = elapsedNanos();
-        home.stats().read(key.store(), versions, nanos);
+        coordinator.stats().read(key.store(), versions, nanos);
         quorumReached(nanos);
     }
 
     /** Records an acknowledged write. */
     final void written(StoredKey key) {
         long nanos = elapsedNanos();
-        home.stats().written(key.store(), nanos);
+        coordinator.stats().written(key.store(), nanos);
         quorumReached(nanos);
     }
 
@@ -62,7 +63,7 @@ abstract class CoordinatedRequest extends PendingRequest {
 
     /** Records a read repair of a stale replica. */
     final void repaired(Peer peer, VersionSet versions) {
-        home.stats().repaired();
+        coordinator.stats().repaired();
         if (recorder != null) {
             recorder.sending(versions);
             recorder.sent(peer.id(), Trace.What.REPAIR, elapsedNanos(), List.of(), "");
@@ -85,7 +86,7 @@ abstract class CoordinatedRequest extends PendingRequest {
 
     /** Records why the request failed. */
     final void failed(StoredKey key, Throwable failure) {
-        home.stats().failed(key.store());
+        coordinator.stats().failed(key.store());
         if (recorder != null) {
             recorder.failed(String.valueOf(failure.getMessage()));
         }
@@ -94,7 +95,7 @@ abstract class CoordinatedRequest extends PendingRequest {
     /** Emits {@code RequestDone}; {@code write} is the id of a write. */
     final void emitDone(Operation operation, StoredKey key, @Nullable WriteId write) {
         if (recorder != null) {
-            recorder.emitDone(home, operation, key, write, id, elapsedNanos());
+            recorder.emitDone(coordinator.events(), operation, key, write, id, elapsedNanos());
         }
     }
 

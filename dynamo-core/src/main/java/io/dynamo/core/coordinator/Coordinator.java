@@ -36,6 +36,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator {
 
     private final LaneServices services;
+    private final Supplier<RoutingTable> routing;
     private final NodeSettings.Requests settings;
     private final OperationLimit limit;
     private final PendingRequests requests;
@@ -67,6 +69,7 @@ public final class Coordinator {
             PutPace pace,
             RandomGenerator random) {
         this.services = services;
+        this.routing = services::routing;
         this.settings = services.settings().requests();
         this.limit = limit;
         this.requests = services.requests();
@@ -86,7 +89,7 @@ public final class Coordinator {
         if (refuses(key.store(), result)) {
             return;
         }
-        ReadRequest read = new ReadRequest(this, store, key, plan, result);
+        ReadRequest read = new ReadRequest(this, store, key, plan, result, null);
         boolean all = plan.askAll() || random.nextDouble() < settings.repairSample();
         // Callers choose R = 1 for cheap reads, so these are never sampled for read repair.
         read.start(plan.askAll() || all && plan.r() > 1 ? read.targetCount() : plan.r());
@@ -460,6 +463,10 @@ public final class Coordinator {
         }
         return Math.min(
                 settings.hedgeMax().toNanos(), Math.max(settings.hedgeMin().toNanos(), overdue));
+    }
+
+    Quorum quorum(Quorum.Kind kind, StorePolicy store, int partition, int required, int requiredOwners) {
+        return new Quorum(kind, routing, store.name(), partition, required, requiredOwners);
     }
 
     PendingRequests requests() {

@@ -62,14 +62,14 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean mayBeMintedElsewhere;
 
     ForwardRequest(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             Peer[] coordinators) {
-        super(home, store, plan.timeoutNanos(), TraceRecorder.of(home, key, plan.trace()));
+        super(coordinator, store, plan.timeoutNanos(), TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.command = command;
         this.plan = plan;
@@ -78,7 +78,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
         this.retryNanos = plan.timeoutNanos() / TRIES;
         if (recorder != null) {
-            PreferenceList list = PreferenceList.of(home.routing(), store.name(), key.partition());
+            PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
             recorder.begin(list.peers(), list.n(), plan.w());
         }
     }
@@ -130,7 +130,7 @@ final class ForwardRequest extends CoordinatedRequest {
      */
     private void coordinateHere() {
         WriteCommand mine = mayBeMintedElsewhere ? command.as(Attempt.RETRY_ELSEWHERE) : command;
-        long leftNanos = Math.max(1, deadlineNanos - home.runtime().nanoTime());
+        long leftNanos = Math.max(1, deadlineNanos - coordinator.runtime().nanoTime());
         WritePlan rest = plan.within(leftNanos);
         wakeNanos = Long.MAX_VALUE;
         CompletableFuture<CoordinatedWrite> here = new CompletableFuture<>();
@@ -152,7 +152,7 @@ final class ForwardRequest extends CoordinatedRequest {
                 RetryOutcomes.unknownOnFailure(mine, result).completeExceptionally(failure);
             }
         });
-        home.coordinate(store, key, mine, rest, here);
+        coordinator.coordinate(store, key, mine, rest, here);
     }
 
     private boolean send() {
@@ -164,10 +164,10 @@ final class ForwardRequest extends CoordinatedRequest {
                         store.name(),
                         key.key(),
                         command.as(attempt()),
-                        new CoordinatePutRequest.Quorum(plan.w(), plan.pw(), plan.durable())));
+                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
             sendsToThis++;
-            wakeNanos = Math.min(deadlineNanos, home.runtime().nanoTime() + retryNanos);
+            wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + retryNanos);
             requests.wakeBy(wakeNanos);
         } else if (isLinked) {
             // The frame may have arrived although the transport reports a failure: the connection broke too late.
@@ -202,7 +202,7 @@ final class ForwardRequest extends CoordinatedRequest {
             if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT) {
                 // Nothing was applied. Both nodes learn the latest state of the cluster within moments.
                 hasOtherState = true;
-                wakeNanos = Math.min(deadlineNanos, home.runtime().nanoTime() + OTHER_STATE_NANOS);
+                wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + OTHER_STATE_NANOS);
                 requests.wakeBy(wakeNanos);
                 return;
             }
@@ -307,7 +307,7 @@ final class ForwardRequest extends CoordinatedRequest {
 
     /** Returns the failure of a write for which no coordinator has reported any acknowledgement. */
     private QuorumException unconfirmed(String when, Outcome outcome) {
-        int required = PreferenceList.of(home.routing(), store.name(), key.partition())
+        int required = PreferenceList.of(coordinator.routing(), store.name(), key.partition())
                 .within(Math.max(plan.w(), plan.durable()));
         return new QuorumException(
                 "forwarded write of " + key + ", which no coordinator confirmed" + when,

@@ -25,18 +25,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageRequest extends QuorumRequest {
 
+    private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final ScanRequest request;
     private final ReadPlan plan;
     private final CompletableFuture<PartitionPage> result;
     private final List<ScanResponse> pages = new ArrayList<>(3);
 
     PageRequest(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
             ScanRequest request,
             ReadPlan plan,
             CompletableFuture<PartitionPage> result) {
-        super(home, store, request.partition(), new Needs(plan.r(), plan.pr()), plan.timeoutNanos(), null);
+        super(
+                coordinator,
+                store,
+                coordinator.quorum(Quorum.Kind.SCAN, store, request.partition(), plan.r(), plan.pr()),
+                plan.timeoutNanos(),
+                HEDGE_NANOS,
+                null);
         this.request = request;
         this.plan = plan;
         this.result = result;
@@ -55,11 +63,11 @@ final class PageRequest extends QuorumRequest {
 
     @Override
     void askSelf(ReplicaCall call) {
-        if (home.isRecovering(store.name(), partition)) {
+        if (coordinator.isRecovering(store.name(), request.partition())) {
             refused(call, Rejection.Reason.RECOVERING.toString());
             return;
         }
-        home.readPage(request, (page, failure) -> {
+        coordinator.readPage(request, (page, failure) -> {
             if (page != null) {
                 pages.add(page);
                 accepted(call, Status.VALUE);
@@ -80,11 +88,6 @@ final class PageRequest extends QuorumRequest {
     }
 
     @Override
-    boolean counts(ReplicaCall call) {
-        return call.isOk() && call.isOwner;
-    }
-
-    @Override
     void succeed() {
         NavigableMap<byte[], List<ScanResponse.Entry>> copies = new TreeMap<>(Arrays::compareUnsigned);
         NavigableMap<byte[], byte[]> ends = new TreeMap<>(Arrays::compareUnsigned);
@@ -100,10 +103,7 @@ final class PageRequest extends QuorumRequest {
         }
         // Beyond the end of the shortest page, the answer of one replica is missing.
         Map.Entry<byte[], byte[]> end = ends.firstEntry();
-        List<String> answered = calls.stream()
-                .filter(ReplicaCall::isOk)
-                .map(call -> call.peer.id())
-                .toList();
+        List<String> answered = quorum.answered();
         List<PartitionPage.Entry> entries = new ArrayList<>();
         for (List<ScanResponse.Entry> ofKey : (end == null ? copies : copies.headMap(end.getKey(), true)).values()) {
             List<VersionSet> sets =
@@ -125,37 +125,21 @@ final class PageRequest extends QuorumRequest {
 
     private boolean hasValue(VersionSet set) {
         VersionSet visible = store.lastWriteOnly() ? set.lastWriteOnly() : set;
-        return visible.asOf(home.runtime().wallMillis()).distinctWrites().stream()
+        return visible.asOf(coordinator.runtime().wallMillis()).distinctWrites().stream()
                 .anyMatch(version -> !version.isTombstone());
     }
 
     /** Reads the page again: one replica has a value, another may have deleted it, and only the versions can decide. */
     private void askForVersions() {
-        ScanRequest again =
-                new ScanRequest(request.store(), partition, request.prefix(), request.after(), Detail.VERSIONS);
-        home.scan(store, again, plan, result);
+        ScanRequest again = new ScanRequest(
+                request.store(), request.partition(), request.prefix(), request.after(), Detail.VERSIONS);
+        coordinator.scan(store, again, plan, result);
     }
 
     @Override
     void fail() {
-        result.completeExceptionally(Shortfall.failure(
-                this,
-                (request.detail() == Detail.VALUES ? "scan of " : "keys of ") + store.name() + " in partition "
-                        + partition,
-                Outcome.NOT_APPLIED,
-                null));
-    }
-
-    @Override
-    void finished() {}
-
-    @Override
-    long hedgeNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(100);
-    }
-
-    @Override
-    long stragglerNanos() {
-        return 0;
+        String operation = (request.detail() == Detail.VALUES ? "scan of " : "keys of ") + store.name()
+                + " in partition " + request.partition();
+        result.completeExceptionally(quorum.failure(operation, Outcome.NOT_APPLIED, null, elapsedNanos()));
     }
 }

@@ -1,13 +1,11 @@
 package io.dynamo.core.coordinator;
 
-import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.Trace;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Asks the replicas of a partition until a quorum has answered (Dynamo §5), or the request times out. After the result
  * it waits a little longer for late answers.
  *
- * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer for a quarter of the timeout, is replaced by the next node of the
- * preference list (a sloppy quorum, §4.6). Its answer still counts if it comes late.
- *
- * <p>While the partition moves, a write needs a quorum of the current owners and a quorum of the next owners. The
- * preference lists are a snapshot. If the owners have changed when the quorum is reached, the new ones are asked, too,
- * and must give a quorum of their own (traps T17).
+ * <p>After the hedge delay, a read asks one more replica. A replica that fails, or does not answer for a quarter of the
+ * timeout, is replaced by the next node of the preference list (a sloppy quorum, §4.6). Its answer still counts if it
+ * comes late. If the owners have changed when the {@link Quorum} is met, the new ones are asked too.
  */
 abstract class QuorumRequest extends CoordinatedRequest {
 
@@ -32,15 +27,15 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private static final int RESENDS = 4;
     /** A replica that knows another state of the cluster is asked again after this time: both learn the latest one. */
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** How long late answers are awaited after the result. */
+    private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Waits for late answers end at multiples of this, so that many requests share one timer. */
     private static final long STRAGGLERS_END_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    final int partition;
-    final List<ReplicaCall> calls = new ArrayList<>(3);
-    final int required;
-    final int requiredOwners;
+    final Quorum quorum;
+    final List<ReplicaCall> calls;
     final long resendNanos;
-    final PreferenceLists lists;
+    private final long hedgeNanos;
     private final Peer[] replicaPlan;
     private final int targetCount;
     private int next;
@@ -50,35 +45,27 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private boolean isAnswered;
     private boolean isFinished;
 
+    /** Plans the request; {@code hedgeNanos} is the delay after which one more replica is asked. */
     QuorumRequest(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
-            int partition,
-            Needs needs,
+            Quorum quorum,
             long timeoutNanos,
+            long hedgeNanos,
             @Nullable TraceRecorder recorder) {
-        super(home, store, timeoutNanos, recorder);
-        this.partition = partition;
-        this.required = needs.all();
-        this.requiredOwners = needs.owners();
+        super(coordinator, store, timeoutNanos, recorder);
+        this.quorum = quorum;
+        this.calls = quorum.calls();
+        this.hedgeNanos = hedgeNanos;
         this.resendNanos = timeoutNanos / RESENDS;
-        this.lists = new PreferenceLists(home.routing(), store.name(), partition, kind() == Trace.What.WRITE);
-        PreferenceList list = lists.first();
+        PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
         this.replicaPlan = ordered.peers();
         this.targetCount = ordered.targets();
         if (recorder != null) {
-            recorder.begin(list.peers(), list.n(), list.within(required));
+            recorder.begin(list.peers(), list.n(), quorum.required());
         }
     }
-
-    /**
-     * Holds the size of the quorum.
-     *
-     * @param all the number of answers: R or W
-     * @param owners the number of them that must come from owners: PR or PW
-     */
-    record Needs(int all, int owners) {}
 
     /** Returns the message for another replica. */
     abstract Message.Request message(ReplicaCall call);
@@ -89,18 +76,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** Takes a response; returns its status, or null if it does not belong to this kind of request. */
     abstract @Nullable Status take(ReplicaCall call, Message.Response response);
 
-    /** Returns whether the answer of a replica counts towards the quorum. */
-    abstract boolean counts(ReplicaCall call);
-
-    /** Returns how many answers of fallbacks count. */
-    int countedFallbacks(PreferenceList list) {
-        int count = 0;
-        for (ReplicaCall call : calls) {
-            count += !isOwnerIn(list, call) && list.contains(call.peer) && counts(call) ? 1 : 0;
-        }
-        return count;
-    }
-
     /** Completes the result: the quorum is reached. */
     abstract void succeed();
 
@@ -108,21 +83,15 @@ abstract class QuorumRequest extends CoordinatedRequest {
     abstract void fail();
 
     /** Runs once, when no more answers are awaited. */
-    abstract void finished();
+    void finished() {}
 
-    /** Returns the delay after which one more replica is asked. */
-    abstract long hedgeNanos();
-
-    /** Returns how long to wait for late answers after the result. */
-    abstract long stragglerNanos();
+    /** Returns whether late answers are still of use after the result. */
+    boolean awaitsStragglers() {
+        return false;
+    }
 
     /** Returns the replicas to ask, in order. */
     abstract ReplicaPlan replicaPlan(PreferenceList list);
-
-    /** Returns the kind under which a trace shows a message to a replica. */
-    Trace.What kind() {
-        return Trace.What.READ;
-    }
 
     String detail(ReplicaCall call) {
         return "";
@@ -134,8 +103,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (int i = 0; i < howMany; i++) {
             askNext();
         }
-        if (lists.all().size() > 1) {
-            askOwners(lists.all().subList(1, lists.all().size()));
+        if (quorum.isJoint()) {
+            askOwners(quorum.laterLists());
         }
         isAsking = false;
         evaluate();
@@ -152,10 +121,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     private void handle(ReplicaCall call, Message.Response response) {
-        long elapsed = home.runtime().nanoTime() - call.askedNanos;
+        long elapsed = coordinator.runtime().nanoTime() - call.askedNanos;
         if (response instanceof Rejection rejection) {
             if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT && !isAnswered) {
-                call.askAgainIn(OTHER_STATE_NANOS - resendNanos, home.runtime().nanoTime());
+                call.askAgainIn(
+                        OTHER_STATE_NANOS - resendNanos, coordinator.runtime().nanoTime());
                 rearm();
                 return;
             }
@@ -194,14 +164,14 @@ abstract class QuorumRequest extends CoordinatedRequest {
             giveUp();
             return;
         }
-        if (lists.all().size() > 1) {
+        if (quorum.isJoint()) {
             var unused = askNewOwners();
         }
         isAsking = true;
-        if (againNanos() > 0 && nowNanos - lastAskNanos >= againNanos()) {
+        if (retryNanos() > 0 && nowNanos - lastAskNanos >= retryNanos()) {
             askAgain(nowNanos);
         }
-        if (nowNanos - lastAskNanos >= hedgeNanos() && next < targetCount) {
+        if (nowNanos - lastAskNanos >= hedgeNanos && next < targetCount) {
             because("hedge");
             askNext();
         }
@@ -241,46 +211,12 @@ abstract class QuorumRequest extends CoordinatedRequest {
         giveUp();
     }
 
-    /** Returns the answers so far, including an entry for each replica that could not be reached. */
-    final List<ReplicaAnswer> answers() {
-        long elapsed = elapsedNanos();
-        List<ReplicaAnswer> answers = new ArrayList<>(calls.size());
-        calls.forEach(call -> answers.add(call.toAnswer(elapsed)));
-        return answers;
-    }
-
-    final int countedOwners(PreferenceList list) {
-        int count = 0;
-        for (ReplicaCall call : calls) {
-            count += isOwnerIn(list, call) && counts(call) ? 1 : 0;
-        }
-        return count;
-    }
-
-    static boolean isOwnerIn(PreferenceList list, ReplicaCall call) {
-        return call.isOwner && list.isOwner(call.peer);
-    }
-
-    final boolean isAnswered() {
-        return isAnswered;
-    }
-
     final Peer[] replicaPlan() {
         return replicaPlan;
     }
 
     final int targetCount() {
         return targetCount;
-    }
-
-    /** Returns the first call to a peer, or null if it was not asked. */
-    final @Nullable ReplicaCall callTo(Peer peer) {
-        for (ReplicaCall call : calls) {
-            if (call.peer == peer) {
-                return call;
-            }
-        }
-        return null;
     }
 
     private void giveUp() {
@@ -303,7 +239,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private void askNext() {
         while (next < replicaPlan.length) {
             Peer peer = replicaPlan[next++];
-            if (callTo(peer) == null && ask(peer)) {
+            if (quorum.callTo(peer) == null && ask(peer)) {
                 return;
             }
         }
@@ -314,7 +250,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         isAsking = true;
         boolean isAsked = false;
         for (Peer peer : replicaPlan) {
-            if (isOwner(peer) && peer.isLinked() && callTo(peer) == null) {
+            if (quorum.isOwner(peer) && peer.isLinked() && quorum.callTo(peer) == null) {
                 isAsked |= ask(peer);
             }
         }
@@ -328,32 +264,30 @@ abstract class QuorumRequest extends CoordinatedRequest {
         lastAskNanos = nowNanos;
         for (int place = 0, before = calls.size(); place < before; place++) {
             ReplicaCall call = calls.get(place);
-            if (!call.isOpen() && call.peer.isLinked() && isWorthAskingAgain(call)) {
+            if (!call.isOpen() && call.peer.isLinked() && quorum.isWorthAskingAgain(call)) {
                 call.reopen();
                 ask(call);
             }
         }
         // Next owners that were not up at first were left out.
-        for (Peer peer : lists.laterOwners()) {
-            if (peer.isLinked() && callTo(peer) == null) {
+        for (Peer peer : quorum.laterOwners()) {
+            if (peer.isLinked() && quorum.callTo(peer) == null) {
                 ask(peer);
             }
         }
     }
 
     private boolean ask(Peer peer) {
-        return ask(peer, isOwner(peer));
+        return ask(peer, quorum.isOwner(peer));
     }
 
     private boolean ask(Peer peer, boolean asOwner) {
-        ReplicaCall call = new ReplicaCall(peer, asOwner);
-        calls.add(call);
-        return ask(call);
+        return ask(quorum.add(peer, asOwner));
     }
 
     private boolean ask(ReplicaCall call) {
         Peer peer = call.peer;
-        call.askedNanos = home.runtime().nanoTime();
+        call.askedNanos = coordinator.runtime().nanoTime();
         lastAskNanos = call.askedNanos;
         if (peer.isSelf()) {
             traceSent(call, true);
@@ -377,7 +311,8 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     private void traceSent(ReplicaCall call, boolean isSent) {
         if (recorder != null) {
-            recorder.sent(call, kind(), elapsedNanos(), detail(call), isSent);
+            recorder.sent(
+                    call, quorum.isWrite() ? Trace.What.WRITE : Trace.What.READ, elapsedNanos(), detail(call), isSent);
         }
     }
 
@@ -386,19 +321,19 @@ abstract class QuorumRequest extends CoordinatedRequest {
             return;
         }
         while (!isAnswered) {
-            if (lacks() == null && isEnough() && !askNewOwners()) {
+            if (quorum.isMet() && isEnough() && !askNewOwners()) {
                 isAnswered = true;
                 succeed();
             } else if (!ownersNeededAsFallbacks().isEmpty()) {
                 isAsking = true;
                 ownersNeededAsFallbacks().forEach(peer -> ask(peer, false));
                 isAsking = false;
-            } else if (hasOpen()) {
+            } else if (quorum.isPending()) {
                 rearm();
                 return;
             } else if (next < replicaPlan.length) {
                 askMore();
-            } else if (againNanos() > 0) {
+            } else if (retryNanos() > 0) {
                 rearm();
                 return;
             } else {
@@ -406,16 +341,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
                 fail();
             }
         }
-        if (hasOpen() && stragglerNanos() > 0) {
+        if (quorum.isPending() && awaitsStragglers()) {
             rearm();
         } else {
             finish();
         }
-    }
-
-    /** Returns what is missing; null if the quorum is reached. */
-    final @Nullable Shortfall lacks() {
-        return Shortfall.inAny(this);
     }
 
     /** Returns whether the request may succeed now that the quorum is reached. */
@@ -429,30 +359,25 @@ abstract class QuorumRequest extends CoordinatedRequest {
     }
 
     /** Returns the delay after which replicas that have answered are asked again; 0 for never. */
-    long againNanos() {
+    long retryNanos() {
         return 0;
     }
 
-    /** Returns whether a replica may have a better answer if it is asked again. */
-    boolean isWorthAskingAgain(ReplicaCall call) {
-        return true;
-    }
-
     /** Returns the time after which {@link #isEnough} may turn true without another answer; 0 if it cannot. */
-    long patienceNanos() {
+    long maxWaitNanos() {
         return 0;
     }
 
     /** Asks new owners if the routing table has changed; returns whether their answers are needed. */
     private boolean askNewOwners() {
-        if (!lists.follow(home.routing())) {
+        if (!quorum.followRouting()) {
             return false;
         }
         // This node may answer at once: its answer is evaluated below, together with the others.
         isAsking = true;
-        askOwners(lists.current());
+        askOwners(quorum.currentLists());
         isAsking = false;
-        return lacks() != null;
+        return !quorum.isMet();
     }
 
     /** Asks the owners that have not been asked yet. */
@@ -460,44 +385,31 @@ abstract class QuorumRequest extends CoordinatedRequest {
         for (PreferenceList list : ofLists) {
             ReplicaPlan owners = replicaPlan(list);
             for (int target = 0; target < owners.targets(); target++) {
-                if (callTo(owners.peers()[target]) == null) {
+                if (quorum.callTo(owners.peers()[target]) == null) {
                     ask(owners.peers()[target]);
                 }
             }
         }
     }
 
-    private boolean hasOpen() {
-        for (ReplicaCall call : calls) {
-            if (call.isOpen()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    final boolean isOwner(Peer peer) {
-        return lists.isOwner(peer);
-    }
-
     private void rearm() {
         // A request that asked only this node waits for its disk, and needs a timeout as well.
         requests.add(this);
-        long now = home.runtime().nanoTime();
+        long now = coordinator.runtime().nanoTime();
         long wake = deadlineNanos;
         if (isAnswered) {
-            long late = now + stragglerNanos() + STRAGGLERS_END_NANOS;
+            long late = now + STRAGGLER_NANOS + STRAGGLERS_END_NANOS;
             wake = Math.min(wake, late - Math.floorMod(late, STRAGGLERS_END_NANOS));
         } else {
-            if (startNanos + patienceNanos() > now) {
-                wake = Math.min(wake, startNanos + patienceNanos());
+            if (startNanos + maxWaitNanos() > now) {
+                wake = Math.min(wake, startNanos + maxWaitNanos());
             }
-            if (againNanos() > 0) {
-                wake = Math.min(wake, Math.max(now + 1, lastAskNanos + againNanos()));
+            if (retryNanos() > 0) {
+                wake = Math.min(wake, Math.max(now + 1, lastAskNanos + retryNanos()));
             }
             if (next < targetCount) {
                 wake = Math.min(
-                        wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos(), deadlineNanos - startNanos)));
+                        wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos, deadlineNanos - startNanos)));
             }
             for (ReplicaCall call : calls) {
                 if (call.isOpen() && !(call.peer.isSelf() && call.isOverdue)) {

@@ -14,9 +14,7 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,11 +31,8 @@ final class ReadRequest extends QuorumRequest {
     /** A read that misses writes of its session asks the replicas again this many times within the timeout. */
     private static final int SESSION_RETRIES = 8;
 
-    private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     private final StoredKey key;
     private final CompletableFuture<CoordinatedRead> result;
-    private final long hedgeNanos;
     // The write that is minted after this read unless a replica knows it; null for any other read.
     private final @Nullable WriteId repeated;
     private final SessionGuarantee session;
@@ -48,47 +43,37 @@ final class ReadRequest extends QuorumRequest {
     private VersionSet[] answers = new VersionSet[4];
 
     ReadRequest(
-            Coordinator home,
-            StorePolicy store,
-            StoredKey key,
-            ReadPlan plan,
-            CompletableFuture<CoordinatedRead> result) {
-        this(home, store, key, plan, result, null);
-    }
-
-    private ReadRequest(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
             StoredKey key,
             ReadPlan plan,
             CompletableFuture<CoordinatedRead> result,
             @Nullable WriteId repeated) {
         super(
-                home,
+                coordinator,
                 store,
-                key.partition(),
-                new Needs(plan.r(), plan.pr()),
+                coordinator.quorum(Quorum.Kind.READ, store, key.partition(), plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                repeated != null ? null : TraceRecorder.of(home, key, plan.trace()));
+                coordinator.hedgeNanos(plan.r()),
+                repeated != null ? null : TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.result = result;
-        this.hedgeNanos = home.hedgeNanos(plan.r());
         this.repeated = repeated;
         this.session = plan.session();
     }
 
     /** Reads for a write that may have been minted already: a majority, and fallbacks that may have minted it. */
     static void beforeMint(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
             StoredKey key,
             WriteId id,
             long timeoutNanos,
             CompletableFuture<CoordinatedRead> result) {
-        int n = home.routing().quorum(store.name()).n();
+        int n = coordinator.routing().quorum(store.name()).n();
         int majority = n / 2 + 1;
-        ReadRequest beforeMint =
-                new ReadRequest(home, store, key, new ReadPlan(majority, 0, false, timeoutNanos, false), result, id);
+        ReadRequest beforeMint = new ReadRequest(
+                coordinator, store, key, new ReadPlan(majority, 0, false, timeoutNanos, false), result, id);
         beforeMint.start(n + FALLBACKS_ASKED);
     }
 
@@ -105,7 +90,7 @@ final class ReadRequest extends QuorumRequest {
     }
 
     private int role(Peer peer) {
-        return !peer.isUp() ? 2 : isOwner(peer) ? 0 : 1;
+        return !peer.isUp() ? 2 : quorum.isOwner(peer) ? 0 : 1;
     }
 
     /**
@@ -124,13 +109,13 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     void askSelf(ReplicaCall call) {
-        if (home.isRecovering(store.name(), key.partition())) {
+        if (coordinator.isRecovering(store.name(), key.partition())) {
             refused(call, Rejection.Reason.RECOVERING.toString());
             return;
         }
-        home.replica().read(key, (set, failure) -> {
+        coordinator.replica().read(key, (set, failure) -> {
             if (set != null) {
-                accepted(call, know(call, set));
+                accepted(call, mergeAnswer(call, set));
             } else {
                 refused(call, String.valueOf(failure));
             }
@@ -144,12 +129,12 @@ final class ReadRequest extends QuorumRequest {
             return null;
         }
         if (repeated != null && get.minted().isPresent()) {
-            home.replica().remember(key, repeated, get.minted().get());
+            coordinator.replica().remember(key, repeated, get.minted().get());
         }
-        return know(call, get.set());
+        return mergeAnswer(call, get.set());
     }
 
-    private Status know(ReplicaCall call, VersionSet set) {
+    private Status mergeAnswer(ReplicaCall call, VersionSet set) {
         int place = calls.indexOf(call);
         if (place >= answers.length) {
             answers = Arrays.copyOf(answers, place + 2);
@@ -160,36 +145,6 @@ final class ReadRequest extends QuorumRequest {
         answers[place] = set;
         merged = merged.merge(set);
         return set.hasValue() ? Status.VALUE : set.isEmpty() ? Status.NOT_FOUND : Status.TOMBSTONE;
-    }
-
-    /** A fallback's "not found" counts only if no owner is left that may know the key (traps T14). */
-    @Override
-    boolean counts(ReplicaCall call) {
-        return call.isOk() && (call.isOwner || call.status != Status.NOT_FOUND || allOwnersAnswered());
-    }
-
-    private boolean allOwnersAnswered() {
-        PreferenceList list = PreferenceList.of(home.routing(), store.name(), key.partition());
-        for (int rank = 0; rank < list.owners(); rank++) {
-            if (!hasAnsweredOrIsDown(list.peers()[rank])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Returns whether an owner has answered or cannot be reached. One that failed does not qualify: it may have the
-     * key.
-     */
-    private boolean hasAnsweredOrIsDown(Peer owner) {
-        ReplicaCall call = callTo(owner);
-        if (call == null) {
-            return !owner.isLinked();
-        }
-        return call.isOk()
-                || call.status == Status.UNREACHABLE
-                || call.isOpen() && (!owner.isLinked() || call.isOverdue && owner.isSuspected());
     }
 
     /**
@@ -203,25 +158,19 @@ final class ReadRequest extends QuorumRequest {
         if (repeated == null) {
             return session.isSatisfiedBy(merged);
         }
-        return elapsedNanos() >= patienceNanos() || calls.stream().noneMatch(call -> call.isOpen() && call.peer.isUp());
+        return elapsedNanos() >= maxWaitNanos() || !quorum.awaitsHealthyReplica();
     }
 
     @Override
-    long patienceNanos() {
+    long maxWaitNanos() {
         return repeated != null ? (deadlineNanos - startNanos) / 2 : 0;
     }
 
     @Override
-    long againNanos() {
+    long retryNanos() {
         return !hadQuorum || session.isNone() || session.isExpired()
                 ? 0
                 : (deadlineNanos - startNanos) / SESSION_RETRIES;
-    }
-
-    /** Only owners, and fallbacks that have the key, can receive the missing write. */
-    @Override
-    boolean isWorthAskingAgain(ReplicaCall call) {
-        return call.isOwner || call.status != Status.NOT_FOUND;
     }
 
     @Override
@@ -230,10 +179,10 @@ final class ReadRequest extends QuorumRequest {
             read(key, merged.versions().size());
         } else {
             // No caller asked for this read, but the background throttle uses its latency too.
-            home.stats().latencyHistogram().add(elapsedNanos());
+            coordinator.stats().latencyHistogram().add(elapsedNanos());
         }
         boolean isGivenUp = session.isSatisfiedBy(merged) && !session.isKeptBy(merged);
-        result.complete(new CoordinatedRead(merged, answered(), isConverged(), trace(), isGivenUp));
+        result.complete(new CoordinatedRead(merged, quorum.answered(), isConverged(), trace(), isGivenUp));
     }
 
     private boolean isConverged() {
@@ -245,20 +194,10 @@ final class ReadRequest extends QuorumRequest {
         return true;
     }
 
-    private List<String> answered() {
-        List<String> ids = new ArrayList<>(calls.size());
-        for (ReplicaCall call : calls) {
-            if (call.isOk()) {
-                ids.add(call.peer.id());
-            }
-        }
-        return ids;
-    }
-
     @Override
     void fail() {
         String operation = "get " + key + (session.isKeptBy(merged) ? "" : " with all writes of its session");
-        QuorumException failure = Shortfall.failure(this, operation, Outcome.NOT_APPLIED, null);
+        QuorumException failure = quorum.failure(operation, Outcome.NOT_APPLIED, null, elapsedNanos());
         if (repeated == null) {
             failed(key, failure);
         }
@@ -266,13 +205,8 @@ final class ReadRequest extends QuorumRequest {
     }
 
     @Override
-    long hedgeNanos() {
-        return hedgeNanos;
-    }
-
-    @Override
-    long stragglerNanos() {
-        return STRAGGLER_NANOS;
+    boolean awaitsStragglers() {
+        return true;
     }
 
     /**
@@ -296,8 +230,8 @@ final class ReadRequest extends QuorumRequest {
             }
             repaired(call.peer, merged);
             if (call.peer.isSelf()) {
-                if (home.owners().owns(key)) {
-                    home.replica().merge(key, merged, store.policy(), failure -> {});
+                if (coordinator.owners().owns(key)) {
+                    coordinator.replica().merge(key, merged, store.policy(), failure -> {});
                 }
             } else {
                 call.peer.send(

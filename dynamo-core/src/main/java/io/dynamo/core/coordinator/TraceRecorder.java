@@ -7,6 +7,7 @@ import io.dynamo.api.Trace.What;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.api.inspect.NodeEvent.Operation;
+import io.dynamo.core.events.EventSink;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.RecordEvents;
 import io.dynamo.core.ring.StoredKey;
@@ -102,9 +103,9 @@ final class TraceRecorder {
     }
 
     /** Returns null if neither the caller nor a listener wants a trace. */
-    static @Nullable TraceRecorder of(Coordinator home, StoredKey key, boolean isForCaller) {
-        return isForCaller || home.events().isTraced(key)
-                ? new TraceRecorder(home.self().id(), isForCaller)
+    static @Nullable TraceRecorder of(Coordinator coordinator, StoredKey key, boolean isForCaller) {
+        return isForCaller || coordinator.events().isTraced(key)
+                ? new TraceRecorder(coordinator.self().id(), isForCaller)
                 : null;
     }
 
@@ -229,20 +230,19 @@ final class TraceRecorder {
 
     /** Emits {@code RequestDone} for the request with this number; {@code id} is the id of a write. */
     void emitDone(
-            Coordinator home, Operation operation, StoredKey key, @Nullable WriteId id, long request, long nowNanos) {
-        home.events()
-                .emit(
-                        NodeEvent.RequestDone.class,
-                        (node, at) -> new NodeEvent.RequestDone(
-                                node,
-                                at,
-                                operation,
-                                key.store(),
-                                RecordEvents.text(key),
-                                Optional.ofNullable(id),
-                                request,
-                                problem,
-                                trace(nowNanos, true)));
+            EventSink events, Operation operation, StoredKey key, @Nullable WriteId id, long request, long nowNanos) {
+        events.emit(
+                NodeEvent.RequestDone.class,
+                (node, at) -> new NodeEvent.RequestDone(
+                        node,
+                        at,
+                        operation,
+                        key.store(),
+                        RecordEvents.text(key),
+                        Optional.ofNullable(id),
+                        request,
+                        problem,
+                        trace(nowNanos, true)));
     }
 
     /** Returns the trace; {@code isOver} means that no more answers are expected. */

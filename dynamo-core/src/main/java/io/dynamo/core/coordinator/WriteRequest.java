@@ -4,7 +4,6 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
-import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.core.peer.Peer;
@@ -33,7 +32,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteRequest extends QuorumRequest {
 
-    private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
     /** A joining node is asked this many times within the timeout, if no fallback can take its place. */
     private static final int JOINING_TRIES = 16;
     /** The part of the timeout for which owners are preferred to fallbacks: a node that forwards waits for an eighth. */
@@ -60,7 +58,7 @@ final class WriteRequest extends QuorumRequest {
     private final CompletableFuture<CoordinatedWrite> result;
     private @Nullable Dot dot;
     private VersionSet set = VersionSet.EMPTY;
-    private CausalContext forgotten = CausalContext.EMPTY;
+    private CausalContext truncated = CausalContext.EMPTY;
     // The owners for which fallbacks store hints. It only grows, so that a later fallback covers all of them.
     private final Set<String> hintTargets = new TreeSet<>();
     // The replica that must sync the write, in a store where one of N does (§6.1).
@@ -70,19 +68,20 @@ final class WriteRequest extends QuorumRequest {
     private @Nullable String localFailure;
 
     WriteRequest(
-            Coordinator home,
+            Coordinator coordinator,
             StorePolicy store,
             StoredKey key,
             WriteCommand command,
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result) {
         super(
-                home,
+                coordinator,
                 store,
-                key.partition(),
-                new Needs(Math.max(plan.w(), plan.durable()), plan.pw()),
+                coordinator.quorum(
+                        Quorum.Kind.WRITE, store, key.partition(), Math.max(plan.w(), plan.durable()), plan.pw()),
                 plan.timeoutNanos(),
-                TraceRecorder.of(home, key, plan.trace()));
+                NO_HEDGE_NANOS,
+                TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.command = command;
         this.plan = plan;
@@ -97,14 +96,13 @@ final class WriteRequest extends QuorumRequest {
 
     /** Returns whether enough replicas are linked. If not, the write fails before anything is minted. */
     boolean canReachEnough() {
-        return reachableOwners() >= lists.first().within(requiredOwners)
-                && reachable() >= lists.first().within(required);
+        return reachableOwners() >= quorum.requiredOwners() && reachable() >= quorum.required();
     }
 
     private int reachableOwners() {
         int reachable = 0;
         for (Peer peer : replicaPlan()) {
-            reachable += peer.isLinked() && isOwner(peer) ? 1 : 0;
+            reachable += peer.isLinked() && quorum.isOwner(peer) ? 1 : 0;
         }
         return reachable;
     }
@@ -133,18 +131,19 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         return others.isEmpty()
-                ? home.self()
+                ? coordinator.self()
                 : others.get((int) Math.floorMod(command.id().random(), (long) others.size()));
     }
 
     /** Mints the version, stores it, and sends it to the other replicas. */
     void begin() {
         syncing = chooseSyncReplica();
-        Replica.Minted minted =
-                home.replica().mint(key, withRemains(), policy(), home.owners().role(key), this::localDone);
-        forgotten = minted.forgotten();
-        if (!forgotten.isEmpty()) {
-            home.stats().truncated();
+        Replica.Minted minted = coordinator
+                .replica()
+                .mint(key, withRemains(), policy(), coordinator.owners().role(key), this::localDone);
+        truncated = minted.forgotten();
+        if (!truncated.isEmpty()) {
+            coordinator.stats().truncated();
         }
         replicate(minted.dot(), minted.set());
     }
@@ -154,7 +153,7 @@ final class WriteRequest extends QuorumRequest {
         if (command.value() != null || command.remains() != null) {
             return command;
         }
-        List<Version> seen = home.replica().peek(key).versions().stream()
+        List<Version> seen = coordinator.replica().peek(key).versions().stream()
                 .filter(version -> command.seen().contains(version.dot()))
                 .toList();
         // Another coordinator of this write may hold other versions, and must not use the same actor for them.
@@ -163,8 +162,9 @@ final class WriteRequest extends QuorumRequest {
                         .map(version -> version.isTombstone() ? version.remains() : version.content())
                         .filter(Objects::nonNull)
                         .map(Slice::bytes))
-                .map(document ->
-                        document.clear().stamp(id, home.floorMillis(), null).document())
+                .map(document -> document.clear()
+                        .stamp(id, coordinator.floorMillis(), null)
+                        .document())
                 .map(Document.CODEC::encode)
                 .orElse(null);
         return command.leaving(Remains.within(store.restoreLimits().valueBytes(), remains));
@@ -173,9 +173,16 @@ final class WriteRequest extends QuorumRequest {
     /** Sends the version that an earlier attempt has minted, merged with the versions found, and mints nothing. */
     void repeat(Dot earlier, VersionSet found) {
         syncing = chooseSyncReplica();
-        set = home.replica().peek(key).merge(found);
-        home.replica()
-                .merge(key, set, CausalContext.EMPTY, policy(), home.owners().role(key), this::localDone);
+        set = coordinator.replica().peek(key).merge(found);
+        coordinator
+                .replica()
+                .merge(
+                        key,
+                        set,
+                        CausalContext.EMPTY,
+                        policy(),
+                        coordinator.owners().role(key),
+                        this::localDone);
         replicate(earlier, set);
     }
 
@@ -189,19 +196,14 @@ final class WriteRequest extends QuorumRequest {
     }
 
     @Override
-    Trace.What kind() {
-        return Trace.What.WRITE;
-    }
-
-    @Override
     String detail(ReplicaCall call) {
         String version = call.peer.isSelf() ? "version " + dot : "";
-        String entries = version.isEmpty() || forgotten.isEmpty() ? "" : ", forgot " + forgotten.entries() + " entries";
+        String entries = version.isEmpty() || truncated.isEmpty() ? "" : ", forgot " + truncated.entries() + " entries";
         return version + entries + (call.peer == syncing ? (version.isEmpty() ? "" : ", ") + "must sync it" : "");
     }
 
     private RecordPolicy policy() {
-        return isSyncedBy(home.self()) ? store.policy().synced() : store.policy();
+        return isSyncedBy(coordinator.self()) ? store.policy().synced() : store.policy();
     }
 
     /** Returns whether a replica must sync the write. With the option {@code durable} all of them do. */
@@ -220,8 +222,8 @@ final class WriteRequest extends QuorumRequest {
 
     @Override
     void askSelf(ReplicaCall call) {
-        call.hintFor = call.isOwner ? List.of() : home.owners().ids(key);
-        if (call != callTo(call.peer)) {
+        call.hintFor = call.isOwner ? List.of() : coordinator.owners().ids(key);
+        if (call != quorum.callTo(call.peer)) {
             storeHint(call);
             return;
         }
@@ -233,8 +235,9 @@ final class WriteRequest extends QuorumRequest {
 
     private void storeHint(ReplicaCall call) {
         try {
-            home.handoffs()
-                    .store(key, set, call.hintFor, home.runtime().wallMillis())
+            coordinator
+                    .handoffs()
+                    .store(key, set, call.hintFor, coordinator.runtime().wallMillis())
                     .await(failure -> complete(call, failure == null ? null : String.valueOf(failure.getMessage())));
         } catch (HintsFullException | StorageException e) {
             refused(call, String.valueOf(e.getMessage()));
@@ -259,7 +262,7 @@ final class WriteRequest extends QuorumRequest {
         if (!call.isOwner && call.hintFor.isEmpty()) {
             call.hintFor = missing();
         }
-        return new PutReplicaRequest(store.name(), key.key(), set, isSyncedBy(call.peer), forgotten, call.hintFor);
+        return new PutReplicaRequest(store.name(), key.key(), set, isSyncedBy(call.peer), truncated, call.hintFor);
     }
 
     /**
@@ -269,9 +272,9 @@ final class WriteRequest extends QuorumRequest {
      */
     private List<String> missing() {
         List<String> open = new ArrayList<>(3);
-        for (Peer peer : home.owners().of(key)) {
-            if (!hasAcknowledged(peer)) {
-                ReplicaCall call = callTo(peer);
+        for (Peer peer : coordinator.owners().of(key)) {
+            if (!quorum.hasAcknowledged(peer)) {
+                ReplicaCall call = quorum.callTo(peer);
                 open.add(peer.id());
                 if (!peer.isUp() || call != null && (call.isOverdue || call.status == Status.UNREACHABLE)) {
                     hintTargets.add(peer.id());
@@ -280,43 +283,22 @@ final class WriteRequest extends QuorumRequest {
         }
         List<String> missing = open.stream().filter(hintTargets::contains).toList();
         // Empty if an owner that was down when the request began is up by now.
-        return missing.isEmpty() || home.owners().isMoving(key) ? open : missing;
+        return missing.isEmpty() || coordinator.owners().isMoving(key) ? open : missing;
     }
 
     /** Owners are asked for hints when a quorum lacks answers, and the missing owners are down or overdue. */
     @Override
     List<Peer> ownersNeededAsFallbacks() {
-        boolean isTime = lists.all().size() > 1 && (!isOwnerExpected() || elapsedNanos() >= resendNanos);
-        Shortfall missing = isTime && home.owners().isMoving(key) ? lacks() : null;
-        if (missing == null || missing.ofOwners()) {
+        boolean isTime = quorum.isJoint() && (!isOwnerExpected() || elapsedNanos() >= resendNanos);
+        PreferenceList unmet = isTime && coordinator.owners().isMoving(key) ? quorum.unmetList() : null;
+        if (unmet == null || quorum.hasEnoughAnswers(unmet)) {
             return List.of();
         }
         // Only the list that reads ask has fallbacks: a joining or leaving node may be gone before its hints are.
-        return Arrays.stream(home.routing().preferenceList(partition))
-                .filter(peer -> hasAcknowledged(peer) && !missing.list().isOwner(peer))
+        return Arrays.stream(coordinator.routing().preferenceList(key.partition()))
+                .filter(peer -> quorum.hasAcknowledged(peer) && !unmet.isOwner(peer))
                 .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isOwner))
                 .toList();
-    }
-
-    private boolean hasAcknowledged(Peer peer) {
-        ReplicaCall call = callTo(peer);
-        return call != null && call.status == Status.ACKNOWLEDGED && !call.isLost();
-    }
-
-    /**
-     * A fallback counts in place of one owner, until that owner acknowledges: then the two copies count as one, as the
-     * fallback hands its copy off and deletes it (traps T15).
-     */
-    @Override
-    int countedFallbacks(PreferenceList list) {
-        int count = 0;
-        boolean[] isCovered = new boolean[list.owners()];
-        for (ReplicaCall call : calls) {
-            count += call != selfCall && coversAnother(call, list, isCovered) ? 1 : 0;
-        }
-        // This node stores its hint for all owners. Counted first, it would take the only owner of another fallback.
-        ReplicaCall own = selfCall;
-        return own != null && coversAnother(own, list, isCovered) ? count + 1 : count;
     }
 
     /**
@@ -325,12 +307,7 @@ final class WriteRequest extends QuorumRequest {
      */
     @Override
     boolean isEnough() {
-        for (PreferenceList list : lists.all()) {
-            if (countedOwners(list) < list.within(required)) {
-                return !isOwnerExpected() || elapsedNanos() >= patienceNanos();
-            }
-        }
-        return true;
+        return quorum.isMetByOwners() || !isOwnerExpected() || elapsedNanos() >= maxWaitNanos();
     }
 
     private boolean isOwnerExpected() {
@@ -343,7 +320,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     @Override
-    long patienceNanos() {
+    long maxWaitNanos() {
         for (ReplicaCall call : calls) {
             if (!call.isOwner) {
                 return (deadlineNanos - startNanos) / OWNERS_FIRST;
@@ -357,28 +334,9 @@ final class WriteRequest extends QuorumRequest {
      * quorum of its first list waits within its timeout until these nodes have opened.
      */
     @Override
-    long againNanos() {
-        boolean isWaiting = lists.all().size() > 1 && Shortfall.in(this, lists.first()) == null && lacks() != null;
+    long retryNanos() {
+        boolean isWaiting = quorum.isJoint() && quorum.isMetIn(quorum.firstList()) && !quorum.isMet();
         return isWaiting && localFailure == null ? (deadlineNanos - startNanos) / JOINING_TRIES : 0;
-    }
-
-    @Override
-    boolean isWorthAskingAgain(ReplicaCall call) {
-        return !call.isOk();
-    }
-
-    private boolean coversAnother(ReplicaCall call, PreferenceList list, boolean[] isCovered) {
-        if (call.status != Status.HINTED || call.isLost() || list.isOwner(call.peer) && hasAcknowledged(call.peer)) {
-            return false;
-        }
-        for (int rank = 0; rank < isCovered.length; rank++) {
-            Peer owner = list.peers()[rank];
-            if (!isCovered[rank] && call.hintFor.contains(owner.id()) && !hasAcknowledged(owner)) {
-                isCovered[rank] = true;
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override
@@ -395,18 +353,14 @@ final class WriteRequest extends QuorumRequest {
     }
 
     @Override
-    boolean counts(ReplicaCall call) {
-        return call.isOk() && !call.isLost();
-    }
-
-    @Override
     void succeed() {
         Dot minted = dot;
         if (minted == null) {
             throw new IllegalStateException("a write cannot be acknowledged before it is minted");
         }
         written(key);
-        result.complete(new CoordinatedWrite(minted, timestamp(), home.self().id(), answers(), trace()));
+        result.complete(new CoordinatedWrite(
+                minted, timestamp(), coordinator.self().id(), quorum.answers(elapsedNanos()), trace()));
     }
 
     private long timestamp() {
@@ -418,7 +372,8 @@ final class WriteRequest extends QuorumRequest {
         if (command.attempt() == Attempt.ANONYMOUS) {
             remember(command.id());
         }
-        QuorumException failure = failure(dot == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
+        Outcome outcome = dot == null ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
+        QuorumException failure = quorum.failure(describe(), outcome, command.id(), elapsedNanos());
         failed(key, failure);
         result.completeExceptionally(failure);
     }
@@ -427,7 +382,7 @@ final class WriteRequest extends QuorumRequest {
     void remember(WriteId id) {
         Dot minted = dot;
         if (minted != null && id.equals(command.id())) {
-            home.replica().remember(key, id, minted);
+            coordinator.replica().remember(key, id, minted);
         }
     }
 
@@ -439,9 +394,9 @@ final class WriteRequest extends QuorumRequest {
                 unreachable.add(new ReplicaAnswer(peer.id(), Status.UNREACHABLE, Duration.ZERO, peer.problem()));
             }
         }
-        int all = lists.first().within(required);
+        int all = quorum.required();
         boolean lacksOwners = reachable() >= all;
-        int needed = lacksOwners ? lists.first().within(requiredOwners) : all;
+        int needed = lacksOwners ? quorum.requiredOwners() : all;
         String operation = describe() + (lacksOwners ? " with pw = " + needed : "") + " was not started, as only "
                 + (lacksOwners ? reachableOwners() + " of its owners" : reachable() + " of its replicas")
                 + " can be reached";
@@ -452,10 +407,6 @@ final class WriteRequest extends QuorumRequest {
         result.completeExceptionally(failure);
     }
 
-    private QuorumException failure(Outcome outcome) {
-        return Shortfall.failure(this, describe(), outcome, command.id());
-    }
-
     private String describe() {
         return (command.value() == null ? "delete " : "put ") + key;
     }
@@ -464,7 +415,7 @@ final class WriteRequest extends QuorumRequest {
     void finished() {
         if (dot != null && localFailure == null) {
             syncUnlessSynced(dot);
-            noteMissedWrites();
+            recordMissedWrites();
         }
         emitDone(command.operation(), key, command.id());
     }
@@ -472,60 +423,42 @@ final class WriteRequest extends QuorumRequest {
     /** Syncs the write on this node if the replica chosen for that has not acknowledged it. */
     private void syncUnlessSynced(Dot minted) {
         Peer chosen = syncing;
-        ReplicaCall call = chosen == null || chosen.isSelf() ? null : callTo(chosen);
+        ReplicaCall call = chosen == null || chosen.isSelf() ? null : quorum.callTo(chosen);
         boolean isOpen = chosen != null && !chosen.isSelf() && (call == null || !call.isOk() || call.isLost());
         // If this node was a fallback, it may have handed the write off by now, which syncs it as well.
-        if (isOpen && home.replica().peek(key).context().contains(minted)) {
-            home.replica()
+        if (isOpen && coordinator.replica().peek(key).context().contains(minted)) {
+            coordinator
+                    .replica()
                     .merge(
                             key,
                             set,
                             CausalContext.EMPTY,
                             store.policy().synced(),
-                            home.owners().role(key),
+                            coordinator.owners().role(key),
                             ignored -> {});
         }
     }
 
     /** Records a missed write for each owner that has not acknowledged it, unless a fallback stores a hint for it. */
-    private void noteMissedWrites() {
-        if (!home.owners().owns(key)) {
+    private void recordMissedWrites() {
+        if (!coordinator.owners().owns(key)) {
             return;
         }
         List<String> missed = new ArrayList<>(0);
-        for (Peer owner : home.owners().of(key)) {
-            if (!owner.isSelf() && !hasAcknowledged(owner) && !isHintedFor(owner)) {
+        for (Peer owner : coordinator.owners().of(key)) {
+            if (!owner.isSelf() && !quorum.hasAcknowledged(owner) && !quorum.isHintedFor(owner)) {
                 missed.add(owner.id());
             }
         }
         if (!missed.isEmpty()) {
-            home.handoffs().missed(key, missed);
-            missed.forEach(target -> home.handoffs().emitStored(key, target));
+            coordinator.handoffs().missed(key, missed);
+            missed.forEach(target -> coordinator.handoffs().emitStored(key, target));
         }
-    }
-
-    private boolean isHintedFor(Peer owner) {
-        for (ReplicaCall call : calls) {
-            if (call.status == Status.HINTED && !call.isLost() && call.hintFor.contains(owner.id())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    @Override
-    long hedgeNanos() {
-        return Long.MAX_VALUE / 2;
     }
 
     /** Waits briefly for slow replicas before missed writes are recorded. Does not wait for suspected ones. */
     @Override
-    long stragglerNanos() {
-        for (ReplicaCall call : calls) {
-            if (call.isOpen() && call.peer.isUp()) {
-                return STRAGGLER_NANOS;
-            }
-        }
-        return 0;
+    boolean awaitsStragglers() {
+        return quorum.awaitsHealthyReplica();
     }
 }

@@ -7,7 +7,7 @@
  * <pre>{@code
  * QuorumRequest: get (ReadRequest), put (WriteRequest), keys (PageRequest)
  *
- *   ASKING ---- enough answers count ------------> SUCCEEDED --> FINISHED
+ *   ASKING ---- its Quorum is met ---------------> SUCCEEDED --> FINISHED
  *     |  \----- no replica left, or timeout -----> FAILED -----> FINISHED
  *     +-> ASKING: a replica fails or is slow: ask the next one of the preference list
  *     +-> ASKING: the owners changed meanwhile: a quorum of the new owners is needed, too

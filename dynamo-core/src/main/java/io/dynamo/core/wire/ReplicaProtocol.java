@@ -85,7 +85,7 @@ public final class ReplicaProtocol {
      * @param key the application's key
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Quorum quorum)
+    public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Acks quorum)
             implements Message.KeyRequest {
 
         /**
@@ -95,9 +95,9 @@ public final class ReplicaProtocol {
          * @param pw the number of them that must come from owners, not fallbacks
          * @param durable the number of them that must be synced to disk
          */
-        public record Quorum(int w, int pw, int durable) {
+        public record Acks(int w, int pw, int durable) {
 
-            public Quorum {
+            public Acks {
                 if (w < 1 || pw < 0 || durable < 0) {
                     throw new IllegalArgumentException("w = " + w + ", pw = " + pw + ", durable = " + durable);
                 }

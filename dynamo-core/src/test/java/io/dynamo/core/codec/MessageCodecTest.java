@@ -155,7 +155,7 @@ class MessageCodecTest {
                     "carts",
                     KEY,
                     new WriteCommand(ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier),
-                    new CoordinatePutRequest.Quorum(2, 1, 0)));
+                    new CoordinatePutRequest.Acks(2, 1, 0)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
             if (failure != CoordinatePutResponse.Failure.HINTS_FULL) {
@@ -342,7 +342,7 @@ class MessageCodecTest {
                 "carts",
                 KEY,
                 new WriteCommand(ID, SEEN, false, 76, new byte[] {4}, new Expiry(60_000, 0), Attempt.FIRST),
-                new CoordinatePutRequest.Quorum(2, 1, 0));
+                new CoordinatePutRequest.Acks(2, 1, 0));
     }
 
     private static List<Message> ofThoseWhoAreBehind() {

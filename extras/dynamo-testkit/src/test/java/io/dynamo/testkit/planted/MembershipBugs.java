@@ -33,7 +33,7 @@ final class MembershipBugs {
                     .inProfile("returns")
                     .failsTest("GossipTest", "wipedTwiceInQuickSuccession_bothAreRetiredEverywhere"),
             PlantedBug.named("a write to a moving partition needs no quorum of the next owners")
-                    .in("PreferenceLists", "isWrite ? PreferenceList.moving(routing, store, partition) : null", "null")
+                    .in("Quorum", "isWrite() ? PreferenceList.moving(snapshot, store, partition) : null", "null")
                     .breaks("I4", "I6", "I8", "I1")
                     .inProfile("growing")
                     .failsTest("StoreQuorumTest", "largerN_whileRecordsAreCopied_writeNeedsTheNextOwners"),

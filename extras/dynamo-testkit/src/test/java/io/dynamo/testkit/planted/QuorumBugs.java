@@ -25,13 +25,13 @@ final class QuorumBugs {
             PlantedBug.named("\"not found\" outvotes a value")
                     .in(
                             "ReadRequest",
-                            "result.complete(new CoordinatedRead(merged, answered(), isConverged(), trace(), isGivenUp));",
+                            "result.complete(new CoordinatedRead(merged, quorum.answered(), isConverged(), trace(), isGivenUp));",
                             """
                             int missing = 0;
                             for (ReplicaCall call : calls) {
                                 missing += call.status == Status.NOT_FOUND ? 1 : 0;
                             }
-                            result.complete(new CoordinatedRead(2 * missing >= answered().size() ? VersionSet.EMPTY : merged, answered(), isConverged(), trace(), false));
+                            result.complete(new CoordinatedRead(2 * missing >= quorum.answered().size() ? VersionSet.EMPTY : merged, quorum.answered(), isConverged(), trace(), false));
                             """)
                     .breaks("I6")
                     .inProfile("swarm")

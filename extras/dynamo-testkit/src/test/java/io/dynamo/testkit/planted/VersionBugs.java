@@ -37,7 +37,7 @@ final class VersionBugs {
                     .inProfile("swarm"),
             PlantedBug.named("a blind put replaces the versions of its coordinator")
                     .in("WriteRequest", "mint(key, withRemains(),", """
-        mint(key, new WriteCommand(command.id(), command.blind() ? home.replica().peek(key).context() : command.seen(),
+        mint(key, new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
                 command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt()),
         """)
                     .breaks("I1", "I6")

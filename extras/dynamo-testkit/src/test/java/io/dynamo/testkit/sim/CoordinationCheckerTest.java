@@ -128,7 +128,7 @@ class CoordinationCheckerTest {
                         "things",
                         new byte[] {1},
                         new WriteCommand(WRITE, CausalContext.EMPTY, true, 0, new byte[] {2}, Expiry.NEVER, earlier),
-                        new CoordinatePutRequest.Quorum(2, 0, 0)),
+                        new CoordinatePutRequest.Acks(2, 0, 0)),
                 "k");
     }
 }
