@@ -214,14 +214,12 @@ public final class NodeCore {
         CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
-        if (isOpen(result)) {
-            runOn(
-                    lane,
-                    plan.timeoutNanos(),
-                    result,
-                    Outcome.NOT_APPLIED,
-                    () -> lane.coordinator().get(policy, placed, plan, result));
-        }
+        runOn(
+                lane,
+                plan.timeoutNanos(),
+                result,
+                Outcome.NOT_APPLIED,
+                () -> lane.coordinator().get(policy, placed, plan, result));
         return result;
     }
 
@@ -230,14 +228,12 @@ public final class NodeCore {
         StoredKey placed = place(store, key);
         CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
-        if (isOpen(result)) {
-            runOn(
-                    lane,
-                    timeoutNanos,
-                    result,
-                    Outcome.NOT_APPLIED,
-                    () -> lane.coordinator().getComplete(placed, timeoutNanos, result));
-        }
+        runOn(
+                lane,
+                timeoutNanos,
+                result,
+                Outcome.NOT_APPLIED,
+                () -> lane.coordinator().getComplete(placed, timeoutNanos, result));
         return result;
     }
 
@@ -254,18 +250,15 @@ public final class NodeCore {
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
-        if (isOpen(result)) {
-            runOn(lane, plan.timeoutNanos(), result, Outcome.UNKNOWN, () -> {
-                // In this order: a drop raises the generation before it opens the store again.
-                if (stores().dropping().contains(store) || stores().generation(store) != generation) {
-                    DynamoException refusal = Coordinator.dropped(store);
-                    result.completeExceptionally(
-                            command.isRetry() ? Failures.asUnknown(command.id(), refusal) : refusal);
-                } else {
-                    lane.coordinator().put(policy, placed, command, plan, result);
-                }
-            });
-        }
+        runOn(lane, plan.timeoutNanos(), result, Outcome.UNKNOWN, () -> {
+            // In this order: a drop raises the generation before it opens the store again.
+            if (stores().dropping().contains(store) || stores().generation(store) != generation) {
+                DynamoException refusal = Coordinator.dropped(store);
+                result.completeExceptionally(command.isRetry() ? Failures.asUnknown(command.id(), refusal) : refusal);
+            } else {
+                lane.coordinator().put(policy, placed, command, plan, result);
+            }
+        });
         return result;
     }
 
@@ -288,14 +281,12 @@ public final class NodeCore {
         CompletableFuture<PartitionPage> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(request.partition());
         StorePolicy policy = lane.services().policy(request.store());
-        if (isOpen(result)) {
-            runOn(
-                    lane,
-                    plan.timeoutNanos(),
-                    result,
-                    Outcome.NOT_APPLIED,
-                    () -> lane.coordinator().scan(policy, request, plan, result));
-        }
+        runOn(
+                lane,
+                plan.timeoutNanos(),
+                result,
+                Outcome.NOT_APPLIED,
+                () -> lane.coordinator().scan(policy, request, plan, result));
         return result;
     }
 
@@ -305,6 +296,9 @@ public final class NodeCore {
      */
     private void runOn(
             NodeLane lane, long timeoutNanos, CompletableFuture<?> result, Outcome outcome, Runnable request) {
+        if (!isOpen(result)) {
+            return;
+        }
         long queuedNanos = runtime().nanoTime();
         lane.lane().executeOwn(() -> {
             try {
@@ -560,9 +554,5 @@ public final class NodeCore {
 
     public NodeRuntime runtime() {
         return services.runtime();
-    }
-
-    String problem() {
-        return problem.get();
     }
 }

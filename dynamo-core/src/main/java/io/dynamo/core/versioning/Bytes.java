@@ -168,10 +168,6 @@ final class Bytes {
             return new Slice(bytes, at - length, length);
         }
 
-        int position() {
-            return at;
-        }
-
         void end() {
             if (at != end) {
                 throw malformed((end - at) + " bytes too many");
