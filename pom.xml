@@ -72,7 +72,7 @@
     <!-- library -->
     <caffeine.version>3.3.1</caffeine.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- That of Spring Boot 4. Its packages differ from those of Jackson 2, which the programs use; both share the annotations. -->
+    <!-- That of Spring Boot 4. Its packages differ from those of Jackson 2, which the shopping cart uses; both share the annotations. -->
     <jackson3.version>3.1.8</jackson3.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>

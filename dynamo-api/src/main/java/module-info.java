@@ -11,7 +11,7 @@ module io.dynamo.api {
     exports io.dynamo.spi;
     // Jackson writes the status report for the dashboard.
     exports io.dynamo.internal to
-            com.fasterxml.jackson.databind,
+            tools.jackson.databind,
             io.dynamo.core,
             io.dynamo.dashboard,
             io.dynamo.json,

@@ -1,7 +1,7 @@
 /** Shows a running cluster in the browser. */
 module io.dynamo.dashboard {
     requires transitive io.dynamo.api;
-    requires com.fasterxml.jackson.databind;
+    requires tools.jackson.databind;
     requires java.management;
     requires jdk.httpserver;
     requires org.slf4j;
@@ -9,15 +9,13 @@ module io.dynamo.dashboard {
     exports io.dynamo.dashboard;
 
     opens io.dynamo.dashboard.backend to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
     opens io.dynamo.dashboard.http to
-            com.fasterxml.jackson.databind;
-    opens io.dynamo.dashboard.load to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
     opens io.dynamo.dashboard.model to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
     opens io.dynamo.dashboard.page to
-            com.fasterxml.jackson.databind;
+            tools.jackson.databind;
 
     uses io.dynamo.spi.JsonDocuments;
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.Dynamo;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the dashboard in an application that runs node a of three, and reaches the others only as its members. */
 class DashboardTest {
@@ -74,15 +74,15 @@ class DashboardTest {
 
     @Test
     void allowedStore_showsValuesOfEveryMember_andListsNoDeletedKey() throws IOException {
-        assertThat(json("/stores/notes/api/data").findValuesAsText("key")).containsExactly("{x}alice", "{x}bob");
+        assertThat(json("/stores/notes/api/data").findValuesAsString("key")).containsExactly("{x}alice", "{x}bob");
         assertThat(json("/stores/notes/api/data/%7Bx%7Dalice")
                         .at("/siblings/0/value")
-                        .asText())
+                        .asString())
                 .isEqualTo("secret");
         eventually(() -> {
             JsonNode history = json("/stores/notes/api/versions/%7Bx%7Dalice");
-            assertThat(history.at("/holdings").fieldNames()).toIterable().containsExactly("A", "B", "C");
-            assertThat(history.at("/versions/0/value").asText()).isEqualTo("secret");
+            assertThat(history.at("/holdings").propertyNames()).containsExactly("A", "B", "C");
+            assertThat(history.at("/versions/0/value").asString()).isEqualTo("secret");
         });
         assertThat(get("/stores/notes/api/merkle?key=%7Bx%7Dalice&a=B&b=C"))
                 .contains("alice", "\"keyCount\":3")
@@ -114,9 +114,10 @@ class DashboardTest {
         "GET /stores/notes/api/cluster, evil.example, 403",
         "GET /stores/unknown/api/cluster, localhost, 404",
         "GET /../Dashboard.class, localhost, 404",
-        "PUT /stores/notes/api/data/k, localhost, 403",
-        "DELETE /stores/notes/api/nodes/B, localhost, 403",
-        "POST /stores/notes/api/cluster/config, localhost, 403"
+        "PUT /stores/notes/api/data/k, localhost, 405",
+        "DELETE /stores/notes/api/nodes/B, localhost, 404",
+        "POST /stores/notes/api/cluster/config, localhost, 404",
+        "GET /stores/notes/tours.js, localhost, 404"
     })
     void request_getsItsStatus(String request, String host, int status) throws IOException {
         assertThat(send(dashboard, request, "Host: " + host)).startsWith("HTTP/1.1 " + status);

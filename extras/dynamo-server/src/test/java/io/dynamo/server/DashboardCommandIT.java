@@ -3,7 +3,6 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -26,6 +25,7 @@ import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code dynamo dashboard} against node a of a cluster on gRPC. */
 @Tag("deep")
@@ -44,7 +44,8 @@ class DashboardCommandIT {
             try {
                 eventually(
                         () -> assertThat(out.toString(StandardCharsets.UTF_8)).contains("Ctrl-C"));
-                eventually(() -> assertThat(nodes().findValuesAsText("unseen")).containsExactly("", "", ""));
+                eventually(
+                        () -> assertThat(nodes().findValuesAsString("unseen")).containsExactly("", "", ""));
                 stopAndRestartC(cluster.nodes(), atB);
                 joinAndLeave(cluster);
             } finally {
@@ -62,10 +63,10 @@ class DashboardCommandIT {
         eventually(() -> {
             JsonNode nodes = nodes();
             assertThat(nodes.at("/1/missedWrites/C").asInt()).isEqualTo(40);
-            assertThat(nodes.findValuesAsText("up")).containsExactly("true", "true", "false");
-            assertThat(nodes.at("/2/unseen").asText()).isNotEmpty();
+            assertThat(nodes.findValuesAsString("up")).containsExactly("true", "true", "false");
+            assertThat(nodes.at("/2/unseen").asString()).isNotEmpty();
         });
-        assertThat(get("data/cart-7").at("/siblings/0/value").asText()).isEqualTo("tea");
+        assertThat(get("data/cart-7").at("/siblings/0/value").asString()).isEqualTo("tea");
         eventually(() -> assertThat(holders("cart-7")).containsExactly("A", "B"));
 
         cluster.restart("c");
@@ -75,15 +76,15 @@ class DashboardCommandIT {
 
     private void joinAndLeave(CommandLineCluster cluster) {
         try (DynamoNode d = cluster.join(DynamoConfig.empty().with("node.id", "d"))) {
-            eventually(
-                    () -> assertThat(nodes().at("/3/beliefs/A/state").asText()).isEqualTo("up"));
+            eventually(() ->
+                    assertThat(nodes().at("/3/beliefs/A/state").asString()).isEqualTo("up"));
             assertThat(cluster.nodes()
                             .node("a")
                             .admin()
                             .change(MemberChange.leave(d.id()).forced()))
                     .succeedsWithin(Duration.ofSeconds(60));
         }
-        eventually(() -> assertThat(nodes().findValuesAsText("id")).containsExactly("A", "B", "C"));
+        eventually(() -> assertThat(nodes().findValuesAsString("id")).containsExactly("A", "B", "C"));
     }
 
     private List<String> holders(String key) throws Exception {

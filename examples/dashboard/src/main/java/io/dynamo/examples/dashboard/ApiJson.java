@@ -4,26 +4,20 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts the records of the api to and from JSON, for nodes in other processes. */
 final class ApiJson {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
-            .addModules(new Jdk8Module(), new JavaTimeModule())
-            // As numbers they would pass through a double, and lose their nanoseconds.
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .addMixIn(Context.class, AsToken.class)
             .addMixIn(ClusterChange.class, ByFields.class)
             .build();
@@ -50,7 +44,7 @@ final class ApiJson {
     static String line(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot write " + value.getClass() + " as JSON", e);
         }
     }
@@ -62,7 +56,7 @@ final class ApiJson {
     static <T> T read(String line, Class<T> type) {
         try {
             return MAPPER.readValue(line, type);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("not a " + type.getSimpleName() + ": " + line, e);
         }
     }

@@ -12,13 +12,13 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
-import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Accesses a node of this process. */
-record EmbeddedAccess(DynamoNode node) implements NodeAccess {
+record EmbeddedAccess(DynamoNode node) implements DemoNode {
 
     /** The store of the example: JSON texts, whose siblings the user merges. */
     static final String STORE = "data";

@@ -1,7 +1,7 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.ClusterFaults.Fault;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.ClusterFaults.Fault;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;

@@ -1,7 +1,7 @@
 package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.Plugins;
-import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;

@@ -6,11 +6,11 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.core.storage.MemoryStorageProvider;
-import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.WatchedKeys;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.DemoCluster;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** A cluster of nodes in this process, whose links and disks can fail. */
-final class InProcessCluster implements ClusterBackend {
+final class InProcessCluster implements DemoCluster {
 
     private static final String DATA = "data/dashboard";
 
@@ -111,7 +111,7 @@ final class InProcessCluster implements ClusterBackend {
     }
 
     @Override
-    public Optional<NodeAccess> node(String id) {
+    public Optional<DemoNode> node(String id) {
         return cluster.nodes().stream()
                 .filter(node -> node.id().equals(id) && !faults.isPaused(id))
                 .findFirst()

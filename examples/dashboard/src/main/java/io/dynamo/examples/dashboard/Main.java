@@ -3,8 +3,8 @@ package io.dynamo.examples.dashboard;
 import io.dynamo.api.ConfigException;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
-import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.http.ProblemException;
+import io.dynamo.examples.dashboard.control.DemoCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -132,7 +132,7 @@ public final class Main implements Runnable {
                 "memory",
                 "rocksdb, with --mode processes");
         DynamoConfig config = DynamoConfig.empty().withSystemProperties();
-        ClusterBackend cluster = isInProcess
+        DemoCluster cluster = isInProcess
                 ? InProcessCluster.open(nodes, storage.orElse("memory"), config)
                 : ProcessCluster.open(nodes, config);
         DashboardServer server;

@@ -1,6 +1,5 @@
 package io.dynamo.examples.dashboard;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.NodeEvent;
@@ -29,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Calls the methods of a node in another process and receives its events, as lines of JSON. {@link NodeMain} is the

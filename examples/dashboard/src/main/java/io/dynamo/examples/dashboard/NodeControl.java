@@ -1,9 +1,10 @@
 package io.dynamo.examples.dashboard;
 
-import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.util.concurrent.CompletionStage;
 
-/** Configures a node in another process. Requests go through {@link NodeAccess}. */
+/** Configures a node in another process. Requests go through {@link DemoNode}. */
 interface NodeControl {
 
     /** Completes with the id of the process when the node is open. */

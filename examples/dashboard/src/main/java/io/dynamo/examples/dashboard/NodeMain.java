@@ -1,16 +1,15 @@
 package io.dynamo.examples.dashboard;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.NodeCalls.Call;
 import io.dynamo.examples.dashboard.NodeCalls.Reply;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import io.dynamo.spi.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs one node as a child process of the dashboard. The first line of standard input is the node's configuration, and
@@ -59,7 +59,7 @@ final class NodeMain implements NodeControl {
                 SlowStorageProvider.around(config, faults).with("transport.faulty.faults", faults.name()));
         this.events =
                 EventSubscription.open(node, event -> send(0, event.getClass().getSimpleName(), event));
-        offer(NodeAccess.class, new EmbeddedAccess(node));
+        offer(DemoNode.class, new EmbeddedAccess(node));
         offer(NodeInspector.class, NodeInspector.of(node));
         offer(ClusterAdmin.class, node.admin());
         offer(NodeControl.class, this);

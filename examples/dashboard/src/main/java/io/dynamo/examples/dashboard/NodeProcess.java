@@ -1,8 +1,8 @@
 package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.http.Problem;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,14 +30,14 @@ final class NodeProcess {
 
     private final Process process;
     private final NodeCalls calls;
-    private final NodeAccess access;
+    private final DemoNode access;
     private final NodeControl control;
     private @Nullable Process pause;
 
     private NodeProcess(Process process, NodeCalls calls) {
         this.process = process;
         this.calls = calls;
-        this.access = calls.proxy(NodeAccess.class);
+        this.access = calls.proxy(DemoNode.class);
         this.control = calls.proxy(NodeControl.class);
     }
 
@@ -74,7 +74,7 @@ final class NodeProcess {
         }
     }
 
-    NodeAccess access() {
+    DemoNode access() {
         return access;
     }
 

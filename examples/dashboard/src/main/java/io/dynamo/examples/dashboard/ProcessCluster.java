@@ -2,12 +2,12 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import io.dynamo.dashboard.http.ProblemException;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.DemoCluster;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A cluster whose nodes are child processes, with RocksDB and gRPC. */
-final class ProcessCluster implements ClusterBackend {
+final class ProcessCluster implements DemoCluster {
 
     /** Below the ephemeral ports, so that no outgoing connection takes the port of a killed node. */
     private static final int PORT_MIN = 20_000;
@@ -186,7 +186,7 @@ final class ProcessCluster implements ClusterBackend {
     }
 
     @Override
-    public Optional<NodeAccess> node(String id) {
+    public Optional<DemoNode> node(String id) {
         return running(id).map(NodeProcess::access);
     }
 

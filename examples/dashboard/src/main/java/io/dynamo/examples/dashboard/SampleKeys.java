@@ -1,7 +1,7 @@
 package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.Context;
-import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.examples.dashboard.control.DemoNode;
 import java.util.List;
 
 /** Gives an empty cluster a few dozen keys, so that the ring has something to show. */
@@ -15,7 +15,7 @@ final class SampleKeys {
     private SampleKeys() {}
 
     /** Leaves a cluster alone that has keys from an earlier run. */
-    static void write(NodeAccess node) {
+    static void write(DemoNode node) {
         if (!node.keys(1).isEmpty()) {
             return;
         }

@@ -4,7 +4,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.Plugins;
 import io.dynamo.core.storage.MemoryStorageProvider;
-import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageProvider;

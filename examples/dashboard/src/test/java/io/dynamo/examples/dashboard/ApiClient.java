@@ -3,8 +3,6 @@ package io.dynamo.examples.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 import org.awaitility.core.ConditionFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Calls the HTTP API. */
 final class ApiClient {
@@ -34,7 +34,7 @@ final class ApiClient {
         }
 
         String text(String pointer) {
-            return json.at(pointer).asText();
+            return json.at(pointer).asString();
         }
 
         List<String> texts(String pointer) {
@@ -55,7 +55,7 @@ final class ApiClient {
     void reset() {
         assertThat(post("/api/heal", "").status()).isEqualTo(200);
         eventually()
-                .untilAsserted(() -> assertThat(get("/api/cluster").at("/nodes").findValuesAsText("state"))
+                .untilAsserted(() -> assertThat(get("/api/cluster").at("/nodes").findValuesAsString("state"))
                         .containsOnly("up"));
         assertThat(post("/api/cluster/config", "{\"n\": 3, \"r\": 2, \"w\": 2}").status())
                 .isEqualTo(200);
@@ -65,7 +65,7 @@ final class ApiClient {
     void awaitNodes(String... ids) {
         eventually().untilAsserted(() -> {
             Answer cluster = get("/api/cluster");
-            assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly(ids);
+            assertThat(cluster.at("/nodes").findValuesAsString("id")).containsExactly(ids);
             assertThat(cluster.text("/members/change")).isEmpty();
         });
     }
@@ -82,7 +82,7 @@ final class ApiClient {
 
     static List<String> texts(JsonNode list) {
         return StreamSupport.stream(list.spliterator(), false)
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 

@@ -2,7 +2,6 @@ package io.dynamo.examples.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MemberChange;
@@ -12,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ApiJsonTest {
 

@@ -3,7 +3,6 @@ package io.dynamo.examples.dashboard;
 import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The HTTP API on five real nodes. */
 class ApiTest {
@@ -59,7 +59,7 @@ class ApiTest {
         List<String> primaries = first.texts("/preferenceList");
         assertThat(primaries).hasSize(3).isSubsetOf("A", "B", "C", "D", "E");
         assertThat(first.text("/coordinator")).isEqualTo(primaries.get(0));
-        assertThat(first.at("/replicas").findValuesAsText("node")).containsExactlyInAnyOrderElementsOf(primaries);
+        assertThat(first.at("/replicas").findValuesAsString("node")).containsExactlyInAnyOrderElementsOf(primaries);
         assertThat(first.at("/acks").asInt()).isBetween(2, 3);
         assertThat(first.at("/w").asInt()).isEqualTo(2);
         assertThat(first.text("/clock/0/node")).isEqualTo(primaries.get(0));
@@ -75,8 +75,8 @@ class ApiTest {
                 .filter(replica -> replica.has("hintFor") && replica.at("/ok").asBoolean())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(second.json().toPrettyString()));
-        assertThat(fallback.at("/hintFor").asText()).isEqualTo(victim);
-        assertThat(primaries).doesNotContain(fallback.at("/node").asText());
+        assertThat(fallback.at("/hintFor").asString()).isEqualTo(victim);
+        assertThat(primaries).doesNotContain(fallback.at("/node").asString());
 
         Answer revived = api.post("/api/nodes/" + victim + "/revive", "");
         assertThat(revived.at("/hintsDelivered").asInt())
@@ -110,7 +110,7 @@ class ApiTest {
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.at("/required").asInt()).isEqualTo(2);
         assertThat(refused.at("/acknowledged").asInt()).isLessThan(2);
-        assertThat(refused.at("/replicas").findValuesAsText("node"))
+        assertThat(refused.at("/replicas").findValuesAsString("node"))
                 .isNotEmpty()
                 .isSubsetOf(list);
         assertThat(refused.text("/detail")).startsWith("Only ");
@@ -175,7 +175,7 @@ class ApiTest {
             assertThat(took(forward))
                     .isGreaterThan(70_000)
                     .isGreaterThan(took(message(messages, "ack", "to", outsider)));
-            assertThat(message(messages, "write", "from", forward.at("/to").asText())
+            assertThat(message(messages, "write", "from", forward.at("/to").asString())
                             .at("/at")
                             .asInt())
                     .isGreaterThan(70_000);
@@ -210,7 +210,7 @@ class ApiTest {
         for (String cut : List.of("false", "true", "false", "false")) {
             api.post("/api/network", "{\"from\": \"D\", \"to\": \"E\", \"cut\": " + cut + "}");
         }
-        assertThat(api.get("/api/events").at("/events").findValuesAsText("text"))
+        assertThat(api.get("/api/events").at("/events").findValuesAsString("text"))
                 .containsOnlyOnce("The link between D and E works again");
     }
 
@@ -229,12 +229,12 @@ class ApiTest {
         assertThat(put.status()).as(put.json().toPrettyString()).isEqualTo(200);
         assertThat(put.at("/replicas"))
                 .filteredOn(replica -> replica.at("/ok").asBoolean())
-                .extracting(replica -> replica.at("/node").asText())
+                .extracting(replica -> replica.at("/node").asString())
                 .doesNotContain(unheard);
     }
 
     private static List<String> diskDelays() {
-        return api.get("/api/cluster").at("/nodes").findValuesAsText("diskDelayMillis");
+        return api.get("/api/cluster").at("/nodes").findValuesAsString("diskDelayMillis");
     }
 
     /** A trace is complete once all replicas have reported. */
@@ -254,8 +254,8 @@ class ApiTest {
     /** Finds the message of a kind that a node has sent or received. */
     private static JsonNode message(JsonNode messages, String what, String end, String node) {
         return StreamSupport.stream(messages.spliterator(), false)
-                .filter(message -> message.path("what").asText().equals(what)
-                        && message.path(end).asText().equals(node))
+                .filter(message -> message.path("what").asString().equals(what)
+                        && message.path(end).asString().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(messages.toPrettyString()));
     }
@@ -286,7 +286,7 @@ class ApiTest {
         assertThat(compared.status()).as(compared.json().toPrettyString()).isEqualTo(200);
         eventually()
                 .untilAsserted(() -> assertThat(
-                                api.get("/api/merkle?key=order_9").at("/pairs").findValuesAsText("equal"))
+                                api.get("/api/merkle?key=order_9").at("/pairs").findValuesAsString("equal"))
                         .containsExactly("true", "true", "true"));
         assertThat(trees.at("/levels")).as(trees.json().toPrettyString()).hasSize(3);
         assertThat(trees.at("/keyCount").asInt()).isGreaterThan(1_100);
@@ -294,7 +294,7 @@ class ApiTest {
         eventually()
                 .untilAsserted(() -> assertThat(api.get("/api/merkle?key=order_9")
                                 .at("/exchanges")
-                                .findValuesAsText("hashesCompared"))
+                                .findValuesAsString("hashesCompared"))
                         .contains(Integer.toString(hashes)));
     }
 
@@ -361,7 +361,7 @@ class ApiTest {
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(status);
         assertThat(answer.text("/status")).isEqualTo(Integer.toString(status));
         assertThat(answer.text("/detail")).isNotBlank();
-        assertThat(answer.at("/field").asText(null)).isEqualTo(field);
+        assertThat(answer.at("/field").asString(null)).isEqualTo(field);
     }
 
     @Test
@@ -408,7 +408,7 @@ class ApiTest {
     @Test
     void cluster_showsTheViewOfEachNode() {
         Answer cluster = api.get("/api/cluster");
-        assertThat(cluster.at("/nodes").findValuesAsText("id")).containsExactly("A", "B", "C", "D", "E");
+        assertThat(cluster.at("/nodes").findValuesAsString("id")).containsExactly("A", "B", "C", "D", "E");
         assertThat(cluster.at("/config")).hasToString("{\"n\":3,\"r\":2,\"w\":2}");
         assertThat(cluster.text("/nodes/0/beliefs/B/state")).isEqualTo("up");
         Answer ring = api.get("/api/ring");

@@ -3,7 +3,6 @@ package io.dynamo.examples.dashboard;
 import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Nodes join and leave through the HTTP API. */
 class MembersApiTest {
@@ -76,8 +76,8 @@ class MembersApiTest {
         assertThat(joining.status()).as(joining.json().toPrettyString()).isEqualTo(202);
         assertThat(joining.json()).isEqualTo(shown.json());
         assertThat(joining.text("/node")).isEqualTo("F");
-        assertThat(joining.at("/moves").findValuesAsText("to")).containsOnly("F");
-        assertThat(joining.at("/moves").findValuesAsText("from")).containsExactly("A", "B", "C", "D", "E");
+        assertThat(joining.at("/moves").findValuesAsString("to")).containsOnly("F");
+        assertThat(joining.at("/moves").findValuesAsString("from")).containsExactly("A", "B", "C", "D", "E");
         assertThat(api.post("/api/nodes", "").status()).isEqualTo(409);
         api.awaitNodes("A", "B", "C", "D", "E", "F");
         assertThat(api.get("/api/ring").texts("/owners")).isEqualTo(joining.texts("/owners"));
@@ -87,7 +87,7 @@ class MembersApiTest {
 
         Answer leaving = api.delete("/api/nodes/B");
         assertThat(leaving.status()).as(leaving.json().toPrettyString()).isEqualTo(202);
-        assertThat(leaving.at("/moves").findValuesAsText("from")).containsOnly("B");
+        assertThat(leaving.at("/moves").findValuesAsString("from")).containsOnly("B");
         api.awaitNodes("A", "C", "D", "E", "F");
         assertAllKeysAreThere(api, "A");
 
@@ -99,7 +99,7 @@ class MembersApiTest {
         }
         assertThat(api.delete("/api/nodes/C").at("/down").asBoolean()).isTrue();
         api.awaitNodes("A", "D", "E", "F");
-        assertThat(api.get("/api/cluster").at("/hints").findValuesAsText("target"))
+        assertThat(api.get("/api/cluster").at("/hints").findValuesAsString("target"))
                 .doesNotContain("C");
         awaitHolders(api, "A", "D", "E", "F");
         assertAllKeysAreThere(api, "E");
@@ -144,7 +144,7 @@ class MembersApiTest {
             Answer read = api.get("/api/data/key" + i + "?node=" + node);
             Set<String> values = new TreeSet<>();
             StreamSupport.stream(read.at("/siblings").spliterator(), false)
-                    .forEach(sibling -> values.add(sibling.at("/value").asText()));
+                    .forEach(sibling -> values.add(sibling.at("/value").asString()));
             assertThat(values).as("key%d at %s", i, node).isEqualTo(Set.copyOf(List.of(Integer.toString(i))));
         }
     }

@@ -4,7 +4,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.dynamo.examples.dashboard.ApiClient.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
@@ -21,6 +20,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the dashboard with nodes in child processes. */
 @Tag("nightly")
@@ -151,7 +151,7 @@ class ProcessModeIT {
         assertThat(api.delete("/api/nodes/A").status()).isEqualTo(202);
         api.awaitNodes("B", "C", "D", "E");
         assertThat(api.get("/api/data/early?node=E").at("/siblings")).hasSize(1);
-        assertThat(api.get("/api/data").at("/keys").findValuesAsText("key")).contains("early");
+        assertThat(api.get("/api/data").at("/keys").findValuesAsString("key")).contains("early");
     }
 
     /** Returns the node that is last on the key's list. */
@@ -178,7 +178,7 @@ class ProcessModeIT {
                         () -> assertThat(api.get("/api/versions/cart_42").at("/holdings/" + list.get(0) + "/old"))
                                 .hasToString("false"));
         Answer read = api.get("/api/data/cart_42?node=" + list.get(0));
-        assertThat(read.at("/siblings").findValuesAsText("item")).containsExactly("mouse");
+        assertThat(read.at("/siblings").findValuesAsString("item")).containsExactly("mouse");
         return list.get(3);
     }
 
@@ -192,8 +192,8 @@ class ProcessModeIT {
             JsonNode messages = api.get("/api/traces/" + put.text("/traceId")).at("/messages");
             assertThat(messages)
                     .as(messages.toPrettyString())
-                    .anyMatch(message -> message.at("/what").asText().equals("ack")
-                            && message.at("/from").asText().equals(slow)
+                    .anyMatch(message -> message.at("/what").asString().equals("ack")
+                            && message.at("/from").asString().equals(slow)
                             && message.at("/at").asInt() >= 100_000);
         });
         api.post("/api/nodes/" + slow + "/disk", "{}");
@@ -203,13 +203,13 @@ class ProcessModeIT {
     private static long waitingFor(String node, ApiClient api) {
         JsonNode nodes = api.get("/api/cluster").at("/nodes");
         return StreamSupport.stream(nodes.spliterator(), false)
-                .mapToLong(other -> other.at("/hints/" + node).asLong()
-                        + other.at("/missedWrites/" + node).asLong())
+                .mapToLong(other -> other.at("/hints/" + node).asLong(0)
+                        + other.at("/missedWrites/" + node).asLong(0))
                 .sum();
     }
 
     private static void cutOffNode_refusesWrites_untilHealed(ApiClient api, String node) {
-        List<String> others = api.get("/api/cluster").at("/nodes").findValuesAsText("id").stream()
+        List<String> others = api.get("/api/cluster").at("/nodes").findValuesAsString("id").stream()
                 .filter(id -> !id.equals(node))
                 .toList();
         api.post("/api/network", "{\"from\": \"" + node + "\", \"cut\": true, \"to\": " + Json.write(others) + "}");

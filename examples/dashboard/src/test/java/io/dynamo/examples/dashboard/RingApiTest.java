@@ -2,11 +2,11 @@ package io.dynamo.examples.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.dashboard.ApiClient.Answer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class RingApiTest {
 

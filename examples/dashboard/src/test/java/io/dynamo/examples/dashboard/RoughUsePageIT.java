@@ -117,7 +117,7 @@ class RoughUsePageIT extends PageFixture {
                 assertThat(page.locator("#panel")).containsText("store.put(\"" + key + "\"");
             }
         }
-        assertThat(new ApiClient(server.port()).get("/api/data").at("/keys").findValuesAsText("key"))
+        assertThat(new ApiClient(server.port()).get("/api/data").at("/keys").findValuesAsString("key"))
                 .containsAll(keys);
     }
 

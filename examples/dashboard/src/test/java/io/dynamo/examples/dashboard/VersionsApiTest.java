@@ -35,15 +35,15 @@ class VersionsApiTest {
 
         Answer read = api.get("/api/data/essay");
         assertThat(read.at("/conflict").asBoolean()).isTrue();
-        assertThat(read.at("/siblings").findValuesAsText("value")).containsExactlyInAnyOrder("frame", "filter");
-        assertThat(read.at("/siblings").findValuesAsText("version")).containsExactlyInAnyOrder("v2", "v3");
+        assertThat(read.at("/siblings").findValuesAsString("value")).containsExactlyInAnyOrder("frame", "filter");
+        assertThat(read.at("/siblings").findValuesAsString("version")).containsExactlyInAnyOrder("v2", "v3");
 
         Answer merged =
                 api.put("/api/data/essay", "{\"value\": \"both\", \"context\": \"" + read.text("/context") + "\"}");
         assertThat(merged.text("/version")).isEqualTo("v4");
         assertThat(api.get("/api/data/essay").at("/siblings")).hasSize(1);
         Answer history = api.get("/api/versions/essay");
-        assertThat(history.at("/versions").findValuesAsText("name")).containsExactly("v1", "v2", "v3", "v4");
+        assertThat(history.at("/versions").findValuesAsString("name")).containsExactly("v1", "v2", "v3", "v4");
         assertThat(history.at("/versions/3/parents")).hasSize(2);
         assertThat(history.at("/heads")).hasSize(1);
     }
@@ -68,7 +68,7 @@ class VersionsApiTest {
     void siblings_withEqualValues_haveDistinctVersions() {
         api.put("/api/data/twins", "1");
         api.put("/api/data/twins", "1");
-        assertThat(api.get("/api/data/twins").at("/siblings").findValuesAsText("version"))
+        assertThat(api.get("/api/data/twins").at("/siblings").findValuesAsString("version"))
                 .containsExactlyInAnyOrder("v1", "v2");
     }
 

@@ -56,8 +56,8 @@ class WholeClusterApiTest {
 
         Answer merkle = api.get("/api/merkle");
         assertThat(merkle.texts("/ring/differing")).containsExactly(partition);
-        assertThat(merkle.at("/ring/pairs").findValuesAsText("a")).containsExactly("A", "B");
-        assertThat(merkle.at("/ring/pairs").findValuesAsText("b")).containsExactly("C", "C");
+        assertThat(merkle.at("/ring/pairs").findValuesAsString("a")).containsExactly("A", "B");
+        assertThat(merkle.at("/ring/pairs").findValuesAsString("b")).containsExactly("C", "C");
 
         api.post("/api/nodes/C/kill", "");
 

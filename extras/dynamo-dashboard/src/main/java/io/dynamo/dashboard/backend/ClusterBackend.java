@@ -3,13 +3,14 @@ package io.dynamo.dashboard.backend;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Gives the dashboard access to a cluster. Node ids are those of the cluster, not those shown on the page.
+ * Gives the dashboard read access to a cluster. Node ids are those of the cluster, not those shown on the page.
  *
  * <p>Thread: any.
  */
@@ -19,9 +20,16 @@ public interface ClusterBackend extends AutoCloseable {
      * The kind of cluster.
      *
      * @param mode where the nodes run: {@code in-process}, {@code processes} or {@code application}
-     * @param hasFaults whether nodes can be killed and links cut
+     * @param isDemo whether the page offers the controls and stories of the example
      */
-    record Description(String mode, String storage, boolean hasFaults) {}
+    record Description(String mode, String storage, boolean isDemo) {}
+
+    /**
+     * One direction with its fault, as the API shows it.
+     *
+     * @param loss the share of messages that is lost, from 0 to 1
+     */
+    record Link(String from, String to, boolean cut, long delayMillis, double loss) {}
 
     Description description();
 
@@ -34,9 +42,9 @@ public interface ClusterBackend extends AutoCloseable {
     List<String> ids();
 
     /** Returns a node; empty while it is down, paused or not seen. */
-    Optional<NodeAccess> node(String id);
+    Optional<? extends NodeAccess> node(String id);
 
-    /** Returns the mutable set of the nodes that are leaving, or have left. */
+    /** Returns the nodes that are leaving, or have left. */
     Set<String> leaving();
 
     /** Returns whether a node takes requests. One that is leaving does not, because it stops without notice. */
@@ -45,7 +53,7 @@ public interface ClusterBackend extends AutoCloseable {
     }
 
     /** Returns the nodes that take requests. */
-    default List<NodeAccess> serving() {
+    default List<? extends NodeAccess> serving() {
         return ids().stream()
                 .filter(this::serves)
                 .flatMap(id -> node(id).stream())
@@ -55,11 +63,6 @@ public interface ClusterBackend extends AutoCloseable {
     /** Returns a node that takes requests, for questions that all nodes answer alike. */
     default NodeAccess anyNode() {
         return serving().stream().findFirst().orElseThrow(ClusterBackend::noNodeRunning);
-    }
-
-    /** Returns the exception for a change of a cluster that the dashboard only looks at. */
-    static ProblemException readOnly() {
-        return Problem.of(403, "Read-only", "this dashboard is read-only").exception();
     }
 
     /** Returns the exception for a request that finds all nodes down. */
@@ -78,47 +81,27 @@ public interface ClusterBackend extends AutoCloseable {
 
     /** Returns whether a message from one node currently reaches another. */
     default boolean reaches(String from, String to) {
-        return node(to).isPresent() && !faults().get(from, to).isCut();
-    }
-
-    /** Stops a node at once, as a crash would. Does nothing if the node is down. */
-    default void kill(String id) {
-        throw readOnly();
-    }
-
-    /** Pauses a node, as a long garbage collection would. Does nothing if the node is down. */
-    default void pause(String id) {
-        throw readOnly();
+        return node(to).isPresent();
     }
 
     default boolean isPaused(String id) {
         return false;
     }
 
-    /** Restarts a killed node with its data, or resumes a paused one. Returns when the other nodes can reach it. */
-    default void revive(String id) {
-        throw readOnly();
-    }
-
-    /** Returns the id of the node that {@link #add} starts next; empty if no more nodes can be added. */
+    /** Returns the id of the node that can be added next; empty if no more nodes can be added. */
     default Optional<String> nextId() {
         return Optional.empty();
     }
 
-    /**
-     * Starts a node that joins the cluster. Returns once the node serves requests, while it still copies partitions.
-     */
-    default void add() {
-        throw readOnly();
+    /** Returns the directions of links that have an injected fault. */
+    default List<Link> links() {
+        return List.of();
     }
 
-    /** Stops and forgets a node that has left the cluster. */
-    default void end(String id) {
-        throw readOnly();
+    /** Returns the injected delay of a node's disk writes. */
+    default Duration diskDelay(String id) {
+        return Duration.ZERO;
     }
-
-    /** Returns the mutable faults of links and disks. */
-    ClusterFaults faults();
 
     /** Subscribes to the events of all nodes, including those that start later. */
     void listen(Consumer<NodeEvent> listener);

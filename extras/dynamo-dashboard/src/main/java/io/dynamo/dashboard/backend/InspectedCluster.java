@@ -47,7 +47,6 @@ public final class InspectedCluster implements ClusterBackend {
     private final Supplier<ClusterAdmin> admin;
     private final String store;
     private final Optional<Function<byte[], String>> values;
-    private final ClusterFaults noFaults = new ClusterFaults();
     private final WatchedKeys watched = new WatchedKeys(Events.KEYS_MAX);
     private final NavigableMap<String, Feed> feeds = new ConcurrentSkipListMap<>();
 
@@ -213,11 +212,6 @@ public final class InspectedCluster implements ClusterBackend {
     }
 
     @Override
-    public ClusterFaults faults() {
-        return noFaults;
-    }
-
-    @Override
     public void listen(Consumer<NodeEvent> events) {
         listener = events;
     }
@@ -240,6 +234,5 @@ public final class InspectedCluster implements ClusterBackend {
     @Override
     public void close() {
         threads.shutdownNow();
-        noFaults.close();
     }
 }

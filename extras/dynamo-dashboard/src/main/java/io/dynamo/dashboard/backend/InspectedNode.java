@@ -1,16 +1,15 @@
 package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.WriteResult;
-import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterView;
-import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.api.inspect.LocalRecord;
-import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.NodeInspector.Placement;
+import io.dynamo.api.inspect.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.Question;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param view the view that the member has sent last
  */
-record InspectedNode(InspectedCluster cluster, ClusterView view) implements NodeAccess, NodeInspector {
+record InspectedNode(InspectedCluster cluster, ClusterView view) implements NodeAccess {
 
     /** Each place names all members, so an answer about more keys could exceed a frame. */
     private static final int PLACES_MAX = 200;
@@ -72,18 +71,8 @@ record InspectedNode(InspectedCluster cluster, ClusterView view) implements Node
     }
 
     @Override
-    public PlacedKey place(String store, String key) {
-        return places(List.of(key)).get(0);
-    }
-
-    @Override
     public Membership members() {
         return answer(new Question.Members());
-    }
-
-    @Override
-    public NodeInspector inspect() {
-        return this;
     }
 
     @Override
@@ -104,50 +93,5 @@ record InspectedNode(InspectedCluster cluster, ClusterView view) implements Node
     @Override
     public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
         return ask(new Question.Leaves(store, partition, path, cluster.watched()));
-    }
-
-    @Override
-    public CompletionStage<LocalRecord> record(String store, String key) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public Found getFromAll(String key) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public WriteResult put(String key, String value, Context seen) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public WriteResult delete(String key, Context seen) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public CompletionStage<Integer> fill(String key, int count) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public ClusterAdmin admin() {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public CompletionStage<Long> compareNow(int partition) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public void postponeComparisons(int partition, Duration time) {
-        throw ClusterBackend.readOnly();
-    }
-
-    @Override
-    public CompletionStage<Long> changeByGossip(StoreQuorum quorum) {
-        throw ClusterBackend.readOnly();
     }
 }

@@ -1,16 +1,18 @@
 package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.Context;
-import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterView;
-import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.api.inspect.NodeInspector.Placement;
+import io.dynamo.api.inspect.NodeInspector.Root;
+import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The requests of the dashboard to one node. Values are JSON texts.
+ * Reads from one node. Values are JSON texts.
  *
  * <p>Thread: any; requests block.
  */
@@ -25,16 +27,6 @@ public interface NodeAccess {
 
     Found get(String key);
 
-    /** Reads a key from all its N primaries; fails if one of them cannot answer. */
-    Found getFromAll(String key);
-
-    WriteResult put(String key, String value, Context seen);
-
-    WriteResult delete(String key, Context seen);
-
-    /** Fills the partition of a key with other keys, skipping existing ones. Returns how many were written. */
-    CompletionStage<Integer> fill(String key, int count);
-
     /** Returns keys of the whole cluster, in no order. */
     List<String> keys(int max);
 
@@ -44,12 +36,14 @@ public interface NodeAccess {
     /** Returns the node's view of the other members. */
     ClusterView view();
 
-    NodeInspector inspect();
-
-    ClusterAdmin admin();
-
     /** Returns the members as this node knows them. */
-    default ClusterAdmin.Membership members() {
-        return admin().members();
-    }
+    ClusterAdmin.Membership members();
+
+    Placement placement();
+
+    CompletionStage<List<Root>> roots(String store);
+
+    CompletionStage<List<TreeNode>> tree(String store, int partition, String path);
+
+    CompletionStage<List<Leaf>> leaves(String store, int partition, String path);
 }

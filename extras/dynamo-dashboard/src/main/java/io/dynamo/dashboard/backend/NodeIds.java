@@ -21,11 +21,6 @@ public final class NodeIds {
         return id.length() == 1 ? id.toUpperCase(Locale.ROOT) : id;
     }
 
-    /** The inverse of {@link #shown(String)}. */
-    static String ofCluster(String shown) {
-        return shown.length() == 1 ? shown.toLowerCase(Locale.ROOT) : shown;
-    }
-
     public static List<String> shown(Collection<String> ids) {
         return ids.stream().map(NodeIds::shown).toList();
     }

@@ -1,12 +1,11 @@
 package io.dynamo.dashboard.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Parses and checks the input of requests. */
 public final class Input {
@@ -40,8 +39,7 @@ public final class Input {
 
     /** Refuses unknown fields, so that a typo does not look like success. */
     public static void onlyFields(JsonNode object, List<String> allowed) {
-        for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
+        for (String name : object.propertyNames()) {
             if (!allowed.contains(name)) {
                 throw Problem.badInput(Problem.shown(name), "(unknown field)", String.join(", ", allowed));
             }
@@ -53,10 +51,10 @@ public final class Input {
         if (value == null || value.isNull()) {
             return Optional.empty();
         }
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw Problem.badInput(field, value.toString(), "a string");
         }
-        return Optional.of(value.textValue());
+        return Optional.of(value.stringValue());
     }
 
     public static Optional<Integer> number(JsonNode object, String field, int min, int max) {

@@ -1,21 +1,18 @@
 package io.dynamo.dashboard.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Writes responses and events as JSON, and parses request bodies. */
 public final class Json {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .changeDefaultPropertyInclusion(
+                    all -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .build();
 
     private Json() {}
@@ -23,7 +20,7 @@ public final class Json {
     public static String write(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot write the value as JSON", e);
         }
     }
@@ -33,7 +30,7 @@ public final class Json {
         try {
             JsonNode read = MAPPER.readTree(bytes);
             return read.isMissingNode() ? null : read;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return null;
         }
     }
@@ -41,7 +38,7 @@ public final class Json {
     /** Parses a text as JSON; any other text becomes a JSON string. */
     public static JsonNode value(String text) {
         JsonNode read = read(text.getBytes(StandardCharsets.UTF_8));
-        return read == null ? MAPPER.getNodeFactory().textNode(text) : read;
+        return read == null ? MAPPER.getNodeFactory().stringNode(text) : read;
     }
 
     /** Returns the JSON text of {@link #value}, on one line. */

@@ -1,6 +1,6 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.dashboard.backend.ClusterFaults;
+import io.dynamo.dashboard.backend.ClusterBackend;
 import java.util.List;
 import java.util.Map;
 
@@ -10,6 +10,7 @@ import java.util.Map;
  * @param nodes all members, sorted by id
  * @param members the current membership change
  * @param partitions Q, the number of equal parts of the ring
+ * @param demo whether the page offers the controls and stories of the example
  * @param showsValues whether values and the list of keys are shown
  * @param hints the newest 100 writes that wait for a primary
  * @param links the directions of links that have a fault
@@ -21,10 +22,10 @@ public record ClusterState(
         int partitions,
         String mode,
         String storage,
-        Can can,
+        boolean demo,
         boolean showsValues,
         List<HintTable.Hint> hints,
-        List<ClusterFaults.Link> links) {
+        List<ClusterBackend.Link> links) {
 
     /**
      * A membership change.
@@ -48,9 +49,6 @@ public record ClusterState(
 
     /** N, R and W (Dynamo §4.5). */
     public record Config(int n, int r, int w) {}
-
-    /** What the dashboard may do: write values and settings, kill nodes, cut links, and add or remove nodes. */
-    public record Can(boolean write, boolean fail, boolean cut, boolean join) {}
 
     /**
      * One node.

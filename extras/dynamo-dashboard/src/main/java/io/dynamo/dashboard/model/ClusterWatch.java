@@ -2,7 +2,6 @@ package io.dynamo.dashboard.model;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterView;
@@ -14,10 +13,8 @@ import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Json;
-import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterState.Belief;
-import io.dynamo.dashboard.model.ClusterState.Can;
 import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.model.ClusterState.Members;
 import java.time.Clock;
@@ -53,14 +50,10 @@ public final class ClusterWatch implements AutoCloseable {
     private static final long CHECK_MILLIS = 50;
     private static final long SOON_MILLIS = 20;
 
-    /** Slightly longer than the nodes try to agree. */
-    private static final Duration CONFIGURED_LIMIT = Duration.ofSeconds(25);
-
     private final ClusterBackend backend;
     private final Journal journal;
     private final HintTable hints;
     private final GossipNews gossip;
-    private final Can can;
     private final int initial;
     private final Clock clock = Clock.systemUTC();
     // Discards tasks after close, because nodes may still emit events.
@@ -82,13 +75,12 @@ public final class ClusterWatch implements AutoCloseable {
     /** The placement and membership that all nodes agree on. */
     public record Layout(Placement placement, Membership members) {}
 
-    public ClusterWatch(ClusterBackend backend, Journal journal, EventReceiver.Parts parts, String store, Can can) {
+    public ClusterWatch(ClusterBackend backend, Journal journal, EventReceiver.Parts parts, String store) {
         this.backend = backend;
         this.journal = journal;
         this.hints = parts.hints();
         this.gossip = parts.gossip();
         this.store = store;
-        this.can = can;
         this.initial = backend.ids().size();
         hints.whenChanged(this::publishSoon);
         var unused = timer.scheduleWithFixedDelay(this::poll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
@@ -107,42 +99,10 @@ public final class ClusterWatch implements AutoCloseable {
     /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
     public Optional<Layout> layout() {
         backend.serving().stream()
-                .flatMap(node -> ask(() -> new Layout(node.inspect().placement(), node.members())).stream())
+                .flatMap(node -> ask(() -> new Layout(node.placement(), node.members())).stream())
                 .findFirst()
                 .ifPresent(now -> last = Optional.of(now));
         return last;
-    }
-
-    /**
-     * Changes N, R and W of the shown store.
-     *
-     * @return whether all running nodes use them now; if not, the change waits for nodes that are down
-     */
-    public boolean configure(Config next) {
-        StoreQuorum wanted = new StoreQuorum(store, next.n(), next.r(), next.w());
-        ClusterAdmin admin = backend.anyNode().admin();
-        CompletableFuture<Membership> change = admin.change(wanted).toCompletableFuture();
-        BooleanSupplier isUsed = () -> backend.serving().stream()
-                .allMatch(node -> node.members().quorum(store).equals(wanted));
-        await(() -> change.isDone() || isUsed.getAsBoolean() || isWaiting(admin), CONFIGURED_LIMIT);
-        change.handle((done, why) -> Optional.ofNullable(why))
-                .getNow(Optional.empty())
-                .ifPresent(why -> {
-                    Throwable cause = why.getCause() == null ? why : why.getCause();
-                    throw Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage()))
-                            .exception();
-                });
-        boolean isDone = change.isDone() || ask(isUsed::getAsBoolean).orElse(false);
-        if (isDone) {
-            ended("N = " + next.n() + ", R = " + next.r() + ", W = " + next.w());
-        }
-        return isDone;
-    }
-
-    /** Returns whether moving partitions wait for a node that is down. */
-    private boolean isWaiting(ClusterAdmin admin) {
-        return admin.members().phase() != Phase.STABLE
-                && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty());
     }
 
     /** Describes the membership change under way; empty if there is none. */
@@ -162,7 +122,8 @@ public final class ClusterWatch implements AutoCloseable {
         ended(words);
     }
 
-    private void ended(String words) {
+    /** Names the change that has just ended. */
+    public void ended(String words) {
         news(words, state().members().number());
     }
 
@@ -237,7 +198,7 @@ public final class ClusterWatch implements AutoCloseable {
                         members.map(now -> now.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
                         isMoving ? "The ring is changing" : change,
-                        can.join() ? backend.nextId().map(NodeIds::shown).orElse("") : "",
+                        backend.nextId().map(NodeIds::shown).orElse(""),
                         number <= newsUntil ? news : "",
                         gossip.informed(),
                         initial),
@@ -245,10 +206,10 @@ public final class ClusterWatch implements AutoCloseable {
                 owners.size(),
                 description.mode(),
                 description.storage(),
-                can,
+                description.isDemo(),
                 backend.showsValues(),
                 hints.all(),
-                backend.faults().links());
+                backend.links());
     }
 
     /** A cluster with fewer nodes than N has a replica on each. */
@@ -258,32 +219,13 @@ public final class ClusterWatch implements AutoCloseable {
         return new Config(n, Math.min(quorum.r(), n), Math.min(quorum.w(), n));
     }
 
-    /** Returns how many hints and missed writes the running nodes have for a member. */
-    public long waitingFor(String target) {
-        return waitingFor(target, backend.ids());
-    }
-
-    private long waitingFor(String target, List<String> holders) {
-        return viewsOf(target, holders)
-                .mapToLong(member -> member.hints() + member.missedWrites())
-                .sum();
-    }
-
     /** Returns the views of a member from those of the given nodes that run. */
-    private Stream<MemberStatus> viewsOf(String member, List<String> nodes) {
+    public Stream<MemberStatus> viewsOf(String member, List<String> nodes) {
         return nodes.stream()
                 .flatMap(id -> backend.node(id).stream())
                 .flatMap(node -> ask(node::view).stream())
                 .flatMap(view -> view.members().stream())
                 .filter(status -> status.id().equals(member));
-    }
-
-    /** Waits until the nodes that can reach a member have delivered all its writes, or until the time limit. */
-    public void awaitDelivery(String target, Duration limit) {
-        List<String> holders = backend.ids().stream()
-                .filter(id -> !backend.faults().get(id, target).isCut())
-                .toList();
-        await(() -> waitingFor(target, holders) == 0, limit);
     }
 
     /** Waits for a condition. Returns false if it does not hold in time. */
@@ -340,7 +282,7 @@ public final class ClusterWatch implements AutoCloseable {
                 unseen,
                 backend.isPaused(id),
                 backend.leaving().contains(id),
-                backend.faults().disk(id).toMillis(),
+                backend.diskDelay(id).toMillis(),
                 Collections.frequency(owners, id),
                 believed,
                 kept,
@@ -348,8 +290,8 @@ public final class ClusterWatch implements AutoCloseable {
                 recovering);
     }
 
-    /** A node may close while it is asked. */
-    private static <T> Optional<T> ask(Supplier<T> question) {
+    /** Returns a node's answer; empty if the node closes while it is asked. */
+    public static <T> Optional<T> ask(Supplier<T> question) {
         try {
             return Optional.of(question.get());
         } catch (IllegalStateException | DynamoException | ProblemException e) {

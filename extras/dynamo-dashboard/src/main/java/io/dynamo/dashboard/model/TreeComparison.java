@@ -1,6 +1,5 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import io.dynamo.dashboard.backend.NodeAccess;
@@ -48,11 +47,11 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
 
     public static TreeComparison of(NodeAccess a, NodeAccess b, String store, int partition) {
         TreeComparison walked = walk(a, b, store, partition);
-        return new TreeComparison(walked.levels(), walked.keys(), count(a.inspect(), store, partition));
+        return new TreeComparison(walked.levels(), walked.keys(), count(a, store, partition));
     }
 
     /** A node lists at most 100 keys at once, so larger partitions are counted by the children of the root. */
-    private static int count(NodeInspector node, String store, int partition) {
+    private static int count(NodeAccess node, String store, int partition) {
         int all = get(node.leaves(store, partition, "")).size();
         if (all < LEAVES_MAX) {
             return all;
@@ -71,13 +70,10 @@ public record TreeComparison(List<List<Hashes>> levels, List<Hashes> keys, int k
         List<List<Hashes>> levels = new ArrayList<>();
         @Nullable String path = "";
         while (path != null && levels.size() < LEVELS_MAX) {
-            List<TreeNode> one = get(a.inspect().tree(store, partition, path));
-            List<TreeNode> other = get(b.inspect().tree(store, partition, path));
+            List<TreeNode> one = get(a.tree(store, partition, path));
+            List<TreeNode> other = get(b.tree(store, partition, path));
             if (one.isEmpty() || one.size() != other.size()) {
-                return ending(
-                        levels,
-                        get(a.inspect().leaves(store, partition, path)),
-                        get(b.inspect().leaves(store, partition, path)));
+                return ending(levels, get(a.leaves(store, partition, path)), get(b.leaves(store, partition, path)));
             }
             if (path.isEmpty()) {
                 levels.add(root(one.stream().map(TreeNode::hash), other.stream().map(TreeNode::hash)));

@@ -1,9 +1,6 @@
 package io.dynamo.dashboard.page;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.dynamo.api.Context;
 import io.dynamo.api.QuorumException;
-import io.dynamo.api.WriteResult;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.ClusterBackend;
@@ -15,7 +12,6 @@ import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
-import io.dynamo.dashboard.load.Workload;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Traces;
@@ -29,37 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
-/** Reads and writes keys. Each response also reports what the replicas did. */
-final class DataApi {
+/** Reads keys. Each response also reports what the replicas did. */
+public final class DataApi {
 
     /** How long a response waits for the replicas beyond the quorum, to include their results. */
     private static final long LATE_MILLIS_MAX = 1_000;
 
     private static final int KEYS_MAX = 10_000;
-    private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
-
-    /**
-     * The response to a write.
-     *
-     * @param success always true, because a failure is a {@link Problem}
-     * @param preferenceList the key's primaries
-     * @param version the name of the new version in the key's history
-     * @param context the context for a write that replaces this one
-     */
-    record Written(
-            String key,
-            boolean success,
-            String coordinator,
-            List<String> preferenceList,
-            List<RequestTrace.Replica> replicas,
-            int acks,
-            int w,
-            List<Version.Entry> clock,
-            @Nullable String version,
-            String context,
-            @Nullable Long traceId) {}
-
     /**
      * The response to a read.
      *
@@ -101,7 +75,7 @@ final class DataApi {
      *
      * @param position its place on the ring, from 0 to 1
      */
-    record Key(String key, double position, int partition) {}
+    public record Key(String key, double position, int partition) {}
 
     private record Keys(List<Key> keys, boolean complete) {}
 
@@ -109,14 +83,12 @@ final class DataApi {
     private final KeyHistories histories;
     private final Traces traces;
     private final RingApi ring;
-    private final Workload workload;
 
-    DataApi(ClusterBackend backend, KeyHistories histories, Traces traces, RingApi ring, Workload workload) {
+    DataApi(ClusterBackend backend, KeyHistories histories, Traces traces, RingApi ring) {
         this.backend = backend;
         this.histories = histories;
         this.traces = traces;
         this.ring = ring;
-        this.workload = workload;
     }
 
     /** {@code GET /api/data}. */
@@ -170,86 +142,13 @@ final class DataApi {
                 .orElseGet(() -> new Sibling(value, null, null, null, null, null));
     }
 
-    /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */
-    Object put(HttpCall call) {
-        String key = Input.key(call);
-        JsonNode body = Json.read(call.bodyAsBytes());
-        if (call.bodyAsBytes().length == 0) {
-            throw Problem.badInput("value", "(no body)", "a JSON value, or an object with the field value");
-        }
-        JsonNode value = body == null ? Json.value(call.body()) : body;
-        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
-        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
-        if (value.isObject() && value.has("value")) {
-            Input.onlyFields(value, PUT_FIELDS);
-            context = Input.text(value, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
-            node = Input.text(value, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
-            value = value.get("value");
-        }
-        return write(key, value.toString(), Input.context(context), node);
-    }
-
-    /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
-    Object delete(HttpCall call) {
-        String key = Input.key(call);
-        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
-        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
-        return write(
-                key, null, context.isPresent() ? Input.context(context) : currentContext(key, entry(key, node)), node);
-    }
-
-    private Context currentContext(String key, String entry) {
-        watch(key);
-        NodeAccess.Found found = node(entry).get(key);
-        if (found.siblings().isEmpty()) {
-            throw Problem.noKey(key, null, found.context().toToken());
-        }
-        histories.found(key, found.siblings(), found.context());
-        return found.context();
-    }
-
-    /** A null value deletes the key. */
-    private Written write(String key, @Nullable String value, Context seen, Optional<String> asked) {
-        if (workload.owns(key)) {
-            throw Problem.of(
-                            409,
-                            "The key is taken",
-                            "The background writes use " + key
-                                    + " to check that none of them is lost. Choose another key.")
-                    .exception();
-        }
-        String entry = entry(key, asked);
-        watch(key);
-        Traced<WriteResult> done = value == null
-                ? traced(Operation.DELETE, entry, key, () -> node(entry).delete(key, seen))
-                : traced(Operation.PUT, entry, key, () -> node(entry).put(key, value, seen));
-        WriteResult result = done.answer();
-        Optional<Version> version = late(histories.written(key, result.coordinator(), value, seen, result.context()));
-        Optional<RequestTrace> trace = done.trace();
-        List<RequestTrace.Replica> replicas = trace.map(RequestTrace::replicas).orElse(List.of());
-        PlacedKey place = ring.place(key);
-        return new Written(
-                key,
-                true,
-                NodeIds.shown(result.coordinator()),
-                NodeIds.shown(place.preferenceList().subList(0, place.n())),
-                replicas,
-                Math.max(result.acknowledged().size(), (int)
-                        replicas.stream().filter(RequestTrace.Replica::ok).count()),
-                ring.config().w(),
-                version.map(Version::clock).orElse(List.of()),
-                version.map(Version::name).orElse(null),
-                result.context().toToken(),
-                trace.map(RequestTrace::id).orElse(null));
-    }
-
-    private void watch(String key) {
+    public void watch(String key) {
         histories.watch(key);
         backend.watch(key);
     }
 
     /** Returns the requested node, unless it is leaving; otherwise the first of the key's preference list that serves. */
-    private String entry(String key, Optional<String> asked) {
+    public String entry(String key, Optional<String> asked) {
         if (asked.isPresent()) {
             String id =
                     ring.known(asked.get()).orElseThrow(() -> Problem.badInput("node", asked.get(), ring.knownIds()));
@@ -265,14 +164,17 @@ final class DataApi {
     }
 
     private NodeAccess node(String id) {
-        return backend.node(id)
-                .orElseThrow(() -> Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")
-                        .exception());
+        return backend.node(id).orElseThrow(() -> notRunning(id));
     }
 
-    private record Traced<T>(T answer, Optional<RequestTrace> trace) {}
+    public static ProblemException notRunning(String id) {
+        return Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")
+                .exception();
+    }
 
-    private <T> Traced<T> traced(Operation operation, String entry, String key, Supplier<T> request) {
+    public record Traced<T>(T answer, Optional<RequestTrace> trace) {}
+
+    public <T> Traced<T> traced(Operation operation, String entry, String key, Supplier<T> request) {
         Traces.Expected expected = traces.expect(operation, entry, key);
         try {
             return new Traced<>(request.get(), late(expected.trace()));
@@ -284,7 +186,7 @@ final class DataApi {
         }
     }
 
-    private static <T> Optional<T> late(CompletableFuture<T> future) {
+    public static <T> Optional<T> late(CompletableFuture<T> future) {
         try {
             return Optional.of(future.get(LATE_MILLIS_MAX, TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Serves the state that was collected from the nodes' events. */
-final class InsightApi {
+public final class InsightApi {
 
     private static final int LINES_MAX = 10_000;
     private static final int TALKS_MAX = 200;
@@ -49,13 +49,7 @@ final class InsightApi {
         return histories.view(key).orElseThrow(() -> unknown(key));
     }
 
-    /** {@code DELETE /api/versions/{key}}. */
-    Object forget(HttpCall call) {
-        String key = Input.key(call);
-        return histories.forgetReplaced(key).orElseThrow(() -> unknown(key));
-    }
-
-    private static ProblemException unknown(String key) {
+    public static ProblemException unknown(String key) {
         return Problem.notFound("no version is known of the key " + Problem.shown(key));
     }
 

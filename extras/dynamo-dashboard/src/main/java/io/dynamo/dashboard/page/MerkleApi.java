@@ -1,6 +1,5 @@
 package io.dynamo.dashboard.page;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.dashboard.backend.ClusterBackend;
@@ -10,17 +9,14 @@ import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.Comparisons;
-import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.KeyHistories;
 import io.dynamo.dashboard.model.KeyHistory;
 import io.dynamo.dashboard.model.RingComparison;
 import io.dynamo.dashboard.model.TreeComparison;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,13 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the replicas of a key by their Merkle trees (Dynamo §4.7). */
 final class MerkleApi {
 
-    private static final int EXCHANGE_SECONDS_MAX = 20;
     private static final int ROOTS_SECONDS_MAX = 2;
-    private static final Duration HOLD = Duration.ofMinutes(10);
-
-    /** From 1,025 keys on, a tree has two levels below its root. */
-    private static final int NEIGHBOURS = 1_100;
-
     /**
      * Two replicas of a key.
      *
@@ -58,30 +48,15 @@ final class MerkleApi {
             int keyCount,
             List<Comparisons.Result> exchanges) {}
 
-    private record Exchanged(int partition, long keysRepaired) {}
-
-    private record Held(int partition, long seconds) {}
-
-    private record Filled(int partition, int neighbours, int written) {}
-
     private record All(RingComparison ring, List<Comparisons.Result> exchanges, long equal) {}
 
     private final ClusterBackend backend;
     private final KeyHistories histories;
     private final Comparisons comparisons;
     private final RingApi ring;
-    private final EventLog log;
     private final String store;
-    private final Set<Integer> held = ConcurrentHashMap.newKeySet();
 
-    MerkleApi(
-            ClusterBackend backend,
-            KeyHistories histories,
-            Comparisons comparisons,
-            RingApi ring,
-            EventLog log,
-            String store) {
-        this.log = log;
+    MerkleApi(ClusterBackend backend, KeyHistories histories, Comparisons comparisons, RingApi ring, String store) {
         this.store = store;
         this.backend = backend;
         this.histories = histories;
@@ -134,79 +109,20 @@ final class MerkleApi {
 
     /** A node that has just closed throws at once. */
     private CompletableFuture<List<Root>> roots(NodeAccess node) {
-        return CompletableFuture.completedFuture(node)
-                .thenCompose(open -> open.inspect().roots(store));
+        return CompletableFuture.completedFuture(node).thenCompose(open -> open.roots(store));
     }
 
     private TreeComparison trees(HttpCall call, int partition) {
-        Optional<NodeAccess> a = node(call, "a");
-        Optional<NodeAccess> b = node(call, "b");
+        Optional<? extends NodeAccess> a = node(call, "a");
+        Optional<? extends NodeAccess> b = node(call, "b");
         return a.isEmpty() || b.isEmpty() ? TreeComparison.NONE : TreeComparison.of(a.get(), b.get(), store, partition);
     }
 
-    private Optional<NodeAccess> node(HttpCall call, String name) {
+    private Optional<? extends NodeAccess> node(HttpCall call, String name) {
         String asked = call.queryParam(name);
         return asked == null
                 ? Optional.empty()
                 : backend.node(ring.known(asked).orElseThrow(() -> Problem.badInput(name, asked, ring.knownIds())));
-    }
-
-    /** {@code POST /api/merkle/compare}: runs an exchange now. */
-    Object compareNow(HttpCall call) {
-        PlacedKey place = ring.place(key(call));
-        long repaired = owner(place)
-                .inspect()
-                .compareNow(place.partition())
-                .toCompletableFuture()
-                .completeOnTimeout(0L, EXCHANGE_SECONDS_MAX, TimeUnit.SECONDS)
-                .join();
-        release(place.partition());
-        return new Exchanged(place.partition(), repaired);
-    }
-
-    /** {@code POST /api/merkle/hold}: postpones the regular exchanges of a key's partition. */
-    Object hold(HttpCall call) {
-        String key = key(call);
-        int partition = ring.place(key).partition();
-        held.add(partition);
-        backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, HOLD));
-        log.add(EventLog.Kind.NODE, "Anti-entropy is held back for the partition of " + key, List.of());
-        return new Held(partition, HOLD.toSeconds());
-    }
-
-    /** Resumes the exchanges of all partitions. */
-    void release() {
-        held.forEach(this::release);
-    }
-
-    private void release(int partition) {
-        if (held.remove(partition)) {
-            backend.serving().forEach(node -> node.inspect().postponeComparisons(partition, Duration.ZERO));
-        }
-    }
-
-    /** {@code POST /api/merkle/fill}: adds keys to the partition of a key. */
-    Object fill(HttpCall call) {
-        String key = key(call);
-        PlacedKey place = ring.place(key);
-        int written = owner(place).fill(key, NEIGHBOURS).toCompletableFuture().join();
-        if (written > 0) {
-            log.add(EventLog.Kind.REQUEST, written + " keys were written into the partition of " + key, List.of());
-        }
-        return new Filled(place.partition(), NEIGHBOURS, written);
-    }
-
-    private static String key(HttpCall call) {
-        JsonNode body = Input.object(call);
-        Input.onlyFields(body, List.of("key"));
-        return Input.key("key", Input.text(body, "key").orElse(""));
-    }
-
-    private NodeAccess owner(PlacedKey place) {
-        return place.preferenceList().subList(0, place.n()).stream()
-                .flatMap(id -> backend.node(id).stream())
-                .findFirst()
-                .orElseThrow(ClusterBackend::noNodeRunning);
     }
 
     private Pair pair(String a, String b, Map<String, KeyHistory.Holding> holdings) {

@@ -5,7 +5,6 @@ import io.dynamo.dashboard.backend.InspectedCluster;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.model.ClusterState.Can;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -34,7 +33,7 @@ public final class OpenPages implements AutoCloseable {
 
         Open(InspectedCluster cluster, String store) {
             this.cluster = cluster;
-            this.page = new StorePage(cluster, store, cluster::text, new Can(false, false, false, false));
+            this.page = new StorePage(cluster, store, cluster::text);
         }
 
         void close() {

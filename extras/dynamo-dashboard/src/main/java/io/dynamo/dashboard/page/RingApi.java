@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Shows where keys live (Dynamo §4.2). */
-final class RingApi {
+public final class RingApi {
 
     /**
      * The ring.
@@ -75,7 +75,7 @@ final class RingApi {
     }
 
     /** Returns the moves of the shown store, whose N may differ from that of other stores. */
-    List<Move> ofTheStore(Membership plan) {
+    public List<Move> ofTheStore(Membership plan) {
         boolean isNamed =
                 plan.quorums().stream().anyMatch(quorum -> quorum.store().equals(store));
         return plan.moves().stream()
@@ -84,17 +84,17 @@ final class RingApi {
     }
 
     /** Returns the owner of each partition after these moves. */
-    static List<String> after(List<String> owners, List<Move> moves) {
+    public static List<String> after(List<String> owners, List<Move> moves) {
         List<String> next = new ArrayList<>(owners);
         moves.forEach(move -> next.set(move.partition(), NodeIds.shown(move.to().get(0))));
         return next;
     }
 
-    PlacedKey place(String key) {
-        return backend.anyNode().inspect().place(store, key);
+    public PlacedKey place(String key) {
+        return backend.anyNode().places(List.of(key)).get(0);
     }
 
-    List<DataApi.Key> placed(List<String> keys) {
+    public List<DataApi.Key> placed(List<String> keys) {
         List<PlacedKey> places = backend.anyNode().places(keys);
         return IntStream.range(0, keys.size())
                 .mapToObj(i -> new DataApi.Key(
@@ -108,25 +108,25 @@ final class RingApi {
         return unsigned / CIRCLE;
     }
 
-    Config config() {
+    public Config config() {
         return watch.config();
     }
 
     /** Returns the cluster's id for a node id in any case. */
-    Optional<String> known(String id) {
+    public Optional<String> known(String id) {
         return backend.ids().stream()
                 .filter(one -> one.toLowerCase(Locale.ROOT).equals(id.toLowerCase(Locale.ROOT)))
                 .findFirst();
     }
 
     /** Like {@link #known}, but responds with 404 for an unknown node. */
-    String existing(String id) {
+    public String existing(String id) {
         return known(id)
                 .orElseThrow(() ->
                         Problem.notFound("there is no node " + Problem.shown(id) + "; the nodes are " + knownIds()));
     }
 
-    String knownIds() {
+    public String knownIds() {
         return String.join(", ", NodeIds.shown(backend.ids()));
     }
 }

@@ -56,7 +56,8 @@ export class Cluster {
     this.next = [];
     this.members = { number: -1, phase: "", change: "", next: "", news: "", told: [] };
     this.config = { n: 3, r: 2, w: 2 };
-    this.can = {};
+    /** Only the example has routes that change the cluster. */
+    this.isDemo = false;
     this.faults = [];
     this.waiting = [];
     this.workload = undefined;
@@ -94,7 +95,8 @@ export class Cluster {
     // Keys are listed by all nodes, and the page must not wait for one behind a slow link.
     this.isListing = true;
     const listed = this.allKeys().then((keys) => { this.takeKeys(keys); this.isListing = false; this.emit({ type: "change" }); });
-    const [state, log, workload] = await Promise.all([ask("GET", "cluster"), ask("GET", `events?limit=${LINES_MAX}`), ask("GET", "workload")]);
+    const [state, log] = await Promise.all([ask("GET", "cluster"), ask("GET", `events?limit=${LINES_MAX}`)]);
+    const workload = state.demo ? await ask("GET", "workload") : { measured: [] };
     this.take(state, state.event);
     this.last = state.event;
     await this.settle();
@@ -180,7 +182,7 @@ export class Cluster {
     this.ids = state.nodes.map(({ id }) => id);
     this.nodes = new Map(state.nodes.map((node) => [node.id, node]));
     this.config = state.config;
-    this.can = state.can;
+    this.isDemo = state.demo;
     this.faults = state.links;
     this.waiting = state.hints;
     this.partitions = state.partitions;
@@ -209,7 +211,7 @@ export class Cluster {
     // An event names all the newest versions, but describes only those that are new.
     const heads = this.details.get(key)?.heads;
     // A real cluster may list no keys, and watches only the last few.
-    if (!this.can.write || (heads ? this.latest(key).length < heads.length : this.isListing || this.keys.has(key))) await this.refresh(key);
+    if (!this.isDemo || (heads ? this.latest(key).length < heads.length : this.isListing || this.keys.has(key))) await this.refresh(key);
     this.tidy();
   }
 
@@ -244,7 +246,7 @@ export class Cluster {
     this.versions.set(key, [...known.values()].sort((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1))).slice(-200));
     this.details.set(key, { heads, holdings });
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
-    if (!this.can.write && !this.heads(key).length) this.keys.delete(key);
+    if (!this.isDemo && !this.heads(key).length) this.keys.delete(key);
     this.tidy();
   }
 

@@ -53,7 +53,7 @@ function curl({ method, path, body }) {
 /** Adds an action to the list. @param {Call} call @param {import("./cluster.js").Cluster} cluster */
 export function note(call, cluster) {
   // An application has its own store and nodes. A paused node is resumed, not started.
-  const hasJava = cluster.can.fail && !cluster.ids.some((id) => cluster.isPaused(id) && call.path === `nodes/${id}/revive`);
+  const hasJava = cluster.isDemo && !cluster.ids.some((id) => cluster.isPaused(id) && call.path === `nodes/${id}/revive`);
   actions = [{ java: hasJava ? java(call, cluster) : "", curl: curl(call) }, ...actions].slice(0, KEPT_MAX);
 }
 
@@ -71,6 +71,6 @@ export function drawCode(root, { cluster }) {
   root.replaceChildren(h("div", { class: "code" },
     actions.length ? h("ol", {}, actions.map((action) => h("li", {}, line("Java", action.java), line("curl", action.curl))))
       : h("p", { class: "empty" }, "Each of your actions appears here, as code that does the same."),
-    cluster.can.fail && h("p", { class: "finding" }, code("cluster"), " is a ", code("LocalCluster"), ", ", code("node"), " one of its nodes, and ", code("store"), " is ",
+    cluster.isDemo && h("p", { class: "finding" }, code("cluster"), " is a ", code("LocalCluster"), ", ", code("node"), " one of its nodes, and ", code("store"), " is ",
       code('node.store("data", Codec.utf8(), Reconciler.siblings())'), ". Actions without Java are the dashboard’s own.")));
 }

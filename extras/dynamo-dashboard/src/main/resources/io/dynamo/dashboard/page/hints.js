@@ -19,7 +19,7 @@ export function drawHints(root, { cluster }) {
   const more = totals.map(([id, does, count, word, target]) => h("li", {}, token(id), h("span", {}, `${does} ${count.toLocaleString("en")} ${count === 1 ? "write" : "writes"} ${word}`), token(target, cluster.isUp(target) ? "" : "off")));
   const unknown = cluster.unseen.length ? `The dashboard cannot ask ${and(cluster.unseen)}: more writes may wait there.` : "";
   const nothing = unknown ? `No write waits at the nodes that answer. ${unknown}`
-    : `Nothing waits. When a node is down, a fallback node keeps its writes, with a hint that names the owner.${cluster.can.fail ? " Kill one, and put." : ""}`;
+    : `Nothing waits. When a node is down, a fallback node keeps its writes, with a hint that names the owner.${cluster.isDemo ? " Kill one, and put." : ""}`;
   root.replaceChildren(rows.length || more.length
     ? h("div", {}, h("ul", { class: "hints" }, more, rows), h("p", { class: "finding" }, `They are handed over as soon as the node answers again. ${unknown}`.trim()))
     : h("p", { class: "empty" }, nothing));

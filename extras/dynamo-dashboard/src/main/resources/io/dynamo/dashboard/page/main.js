@@ -3,15 +3,12 @@
 import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
-import { createGuide } from "./guide.js";
-import { createTours } from "./tours.js";
 import { drawValues, drawVersions } from "./versions.js";
 import { reconcile } from "./merge.js";
 import { outlook, waitingWords } from "./outlook.js";
 import { drawTrees } from "./trees.js";
 import { drawHints } from "./hints.js";
 import { drawGossip } from "./gossip.js";
-import { createRumours } from "./rumour.js";
 import { wholeRing } from "./whole-ring.js";
 import { drawQuorum } from "./quorum.js";
 import { drawLog } from "./log.js";
@@ -83,7 +80,7 @@ function showLegend() {
     sign(h("span", { class: "chip" }, "v1"), "a copy, at the node that holds it"),
     sign(h("span", { class: "chip hint" }, "v1 for A"), "a copy that waits for a node that is out of reach"),
     sign(h("span", { class: "chip old" }, "v1"), "an old copy: this node has missed something"),
-    !cluster.can.fail && sign(h("span", { class: "chip unseen" }, "not seen"), "a node that the dashboard cannot ask: what it holds is unknown"),
+    !cluster.isDemo && sign(h("span", { class: "chip unseen" }, "not seen"), "a node that the dashboard cannot ask: what it holds is unknown"),
     sign(h("span", { class: "stripes" }), `the ring: ${cluster.partitions} stretches in their owners’ colours; each dot is a key`)));
 }
 
@@ -172,7 +169,7 @@ const configure = (change) => attempt(async () => {
   ring.sync();
   render();
 });
-const cut = (a, b) => cluster.can.cut && attempt(async () => {
+const cut = (a, b) => cluster.isDemo && attempt(async () => {
   await cluster.cut(a, b);
   say(`The link between ${a} and ${b} ${cluster.cuts.has(cluster.link(a, b)) ? "is cut" : "works again"}`, "");
   ring.sync();
@@ -320,7 +317,7 @@ function render() {
   if (isNew || page.tab !== "versions" || page.panel !== page.tab) renderPanel();
   $("so-far").hidden = page.tab === "log";
   if (tall.matches && page.tab !== "log") drawLog($("so-far"), { cluster, recall, plain: true });
-  guide.render();
+  guide?.render();
   const keys = cluster.keys.size > KEYS_MAX ? cluster.spots : [...cluster.keys.keys()];
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
 }
@@ -338,7 +335,7 @@ function renderHealth() {
   const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot ask ${and(silent)}` : "", waits].filter(Boolean);
   $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot ask any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
-  $("heal").hidden = !cluster.can.fail || !cluster.isBroken;
+  $("heal").hidden = !cluster.isDemo || !cluster.isBroken;
 }
 
 function renderTunables() {
@@ -361,7 +358,7 @@ function renderTunables() {
   for (const item of $("tunables").children) {
     const name = item.dataset.name;
     item.querySelector("output").textContent = cluster.config[name];
-    const isFixed = !cluster.can.write || (name === "n" && !!cluster.members.change);
+    const isFixed = !cluster.isDemo || (name === "n" && !!cluster.members.change);
     item.querySelector("[data-by='-1']").disabled = isFixed || cluster.config[name] <= 1;
     item.querySelector("[data-by='1']").disabled = isFixed || cluster.config[name] >= limit[name];
   }
@@ -445,7 +442,7 @@ function drawPanel() {
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare });
   if (page.tab === "trees") panel.prepend(wholeRing(cluster));
-  if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours.offer() });
+  if (page.tab === "gossip") drawGossip(panel, { ...common, rumour: ui.rumours?.offer() });
   if (page.tab === "quorum") drawQuorum(panel, { cluster, configure, isSure: (config) => outlook(cluster, page.key, config).isSure });
   if (page.tab === "log") drawLog(panel, { cluster, recall });
   if (page.tab === "code") drawCode(panel, common);
@@ -454,7 +451,7 @@ function drawPanel() {
 
 /** Which nodes talk: a few rounds to show the idea, then only news. */
 function whisper() {
-  if (ui.rumours.isRunning) return;
+  if (ui.rumours?.isRunning) return;
   const isIdea = page.rounds++ < 4;
   ring.whisper(cluster.talks.filter(({ changed }) => changed || isIdea).map(({ from, to, changed }) => ({ from, to, isNews: changed })));
 }
@@ -585,15 +582,19 @@ async function start() {
     setTimeout(start, 2000);
     return;
   }
+  // Only the example serves the stories.
+  const stories = cluster.isDemo && await import("./stories.js");
   player = createPlayer($("player"), () => replay(page.last));
   ring = createRing($("ring"), cluster, { pick: pickKey, open: showMenu, power, cut, inspect }, player);
   trace = createTrace($("trace"), inspect);
-  ui.rumours = createRumours({ cluster, ring, attempt, say, until });
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
-  guide = createGuide(ui, createTours(ui));
+  if (stories) {
+    ui.rumours = stories.createRumours({ cluster, ring, attempt, say, until });
+    guide = stories.createGuide(ui, stories.createTours(ui));
+  }
   cluster.on(listen);
   tall.onchange = render;
-  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.can.write ? put() : get()); };
+  $("console").onsubmit = async (event) => { event.preventDefault(); if ($("key").value !== page.key) await pickKey($("key").value); await (cluster.isDemo ? put() : get()); };
   $("key").onchange = (event) => { if (event.target.value.trim()) pickKey(event.target.value.trim()); };
   $("after").onchange = (event) => { page.chosen = event.target.value.split(",").filter(Boolean); render(); };
   $("get").onclick = get;
@@ -601,15 +602,14 @@ async function start() {
   $("heal").onclick = heal;
   $("writing").onchange = () => work($("writing").checked, false);
   $("chaos").onchange = () => work(true, $("chaos").checked);
-  document.body.classList.toggle("read-only", !cluster.can.write);
-  document.body.classList.toggle("no-faults", !cluster.can.fail);
-  document.querySelector(".story").hidden = !cluster.can.fail;
-  const usualKey = cluster.can.write ? page.key : cluster.keys.keys().next().value ?? "any-key";
-  if (!cluster.can.write) showStore();
+  document.body.classList.toggle("read-only", !cluster.isDemo);
+  document.querySelector(".story").hidden = !cluster.isDemo;
+  const usualKey = cluster.isDemo ? page.key : cluster.keys.keys().next().value ?? "any-key";
+  if (!cluster.isDemo) showStore();
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);
-  if (cluster.can.fail) guide.start();
+  guide?.start();
   document.body.dataset.ready = "";
 }
 

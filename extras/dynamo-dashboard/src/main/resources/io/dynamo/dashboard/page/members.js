@@ -64,7 +64,7 @@ export function createMembers(button, { cluster, ring, attempt, say, until }) {
 
   function render() {
     const { change, next } = cluster.members;
-    button.hidden = !cluster.can.join || !next;
+    button.hidden = !cluster.isDemo || !next;
     button.disabled = !!change;
     if (button.dataset.next !== next) button.replaceChildren("Add ", token(next));
     button.dataset.next = next;

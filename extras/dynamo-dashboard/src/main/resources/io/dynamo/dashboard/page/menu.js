@@ -43,27 +43,28 @@ export function openMenu(id, page) {
   };
   const act = (run) => async () => { menu.hidePopover(); await attempt(run); done(); };
   const network = (change) => cluster.change("POST", "network", { from: id, ...change });
-  const { fail, cut: canCut, write, join } = cluster.can;
-  Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: situation(cluster, id) });
-  menu.replaceChildren(...[
-    h("h3", {}, token(id), cluster.isUp(id) ? " is up" : cluster.isPaused(id) ? " is paused" : " is down"),
-    h("p", {}, about(cluster, id)),
-    canCut && h("div", { class: "wires", role: "group", "aria-label": `Links of ${id}` }, h("span", {}, "Links"), others.map((other) => {
+  const controls = () => [
+    h("div", { class: "wires", role: "group", "aria-label": `Links of ${id}` }, h("span", {}, "Links"), others.map((other) => {
       const works = !cluster.cuts.has(cluster.link(id, other));
       return h("button", { type: "button", "aria-pressed": String(works), "aria-label": `Link to ${other}`, title: works ? `Cut the link to ${other}` : `Mend the link to ${other}`, onclick: () => toggle(other) }, token(other, works ? "" : "off"));
     })),
-    fail && h("button", { type: "button", onclick: act(() => (cluster.isUp(id) ? kill(id) : revive(id))) }, cluster.isUp(id) ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive"),
-    fail && cluster.isPaused(id) && h("button", { type: "button", onclick: act(() => kill(id)) }, "Kill"),
-    fail && cluster.isUp(id) && h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/pause`)) }, "Pause"),
-    fail && h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Mend its disk" : "Slow its disk by 100 ms"),
-    canCut && h("select", { "aria-label": `Change a link of ${id}`, onchange: (event) => { const [to, fault] = event.target.value.split(": "); act(() => network({ to, ...FAULTS[fault] }))(); } }, h("option", {}, "Change one link"),
+    h("button", { type: "button", onclick: act(() => (cluster.isUp(id) ? kill(id) : revive(id))) }, cluster.isUp(id) ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive"),
+    cluster.isPaused(id) && h("button", { type: "button", onclick: act(() => kill(id)) }, "Kill"),
+    cluster.isUp(id) && h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/pause`)) }, "Pause"),
+    h("button", { type: "button", onclick: act(() => cluster.change("POST", `nodes/${id}/disk`, { delayMillis: slow ? 0 : 100 })) }, slow ? "Mend its disk" : "Slow its disk by 100 ms"),
+    h("select", { "aria-label": `Change a link of ${id}`, onchange: (event) => { const [to, fault] = event.target.value.split(": "); act(() => network({ to, ...FAULTS[fault] }))(); } }, h("option", {}, "Change one link"),
       others.map((other) => h("optgroup", { label: `Link to ${other}` }, Object.keys(FAULTS).map((fault) => h("option", {}, `${other}: ${fault}`))))),
-    canCut && isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Mend its links"),
-    canCut && !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Cut it off"),
-    canCut && !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
-    write && !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
-    join && members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove for good"), id),
-  ].filter(Boolean));
+    isBad && h("button", { type: "button", onclick: act(() => network({ to: others })) }, "Mend its links"),
+    !isCut && h("button", { type: "button", onclick: act(() => split([id])) }, "Cut it off"),
+    !isBad && h("button", { type: "button", onclick: act(() => network({ to: others, delayMillis: 100 })) }, "Slow its links by 100 ms"),
+    !cluster.isLeaving(id) && h("button", { type: "button", onclick: act(() => enter(via === id ? "" : id)) }, via === id ? "Send requests to any node" : "Send my requests here"),
+    members.previews(h("button", { type: "button", disabled: !!cluster.members.change || cluster.ids.length <= cluster.config.n, onclick: act(() => members.remove(id)) }, "Remove for good"), id),
+  ].filter(Boolean);
+  Object.assign(menu.dataset, { node: id, members: cluster.ids.join(), situation: situation(cluster, id) });
+  menu.replaceChildren(
+    h("h3", {}, token(id), cluster.isUp(id) ? " is up" : cluster.isPaused(id) ? " is paused" : " is down"),
+    h("p", {}, about(cluster, id)),
+    ...(cluster.isDemo ? controls() : []));
   const box = ring.disc(id).getBoundingClientRect();
   if (!menu.matches(":popover-open")) menu.showPopover();
   menu.querySelector("button")?.focus({ preventScroll: true });

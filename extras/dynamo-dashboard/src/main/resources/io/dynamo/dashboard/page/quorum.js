@@ -39,7 +39,7 @@ export function drawQuorum(root, { cluster, configure, isSure }) {
     const { label } = about(config);
     const here = cr === r && cw === w;
     const look = () => say(config);
-    return h("td", {}, h("button", { type: "button", class: `setting ${isSure(config) ? "fresh" : ""}`, disabled: !cluster.can.write, "aria-pressed": String(here), "aria-label": `R ${cr}, W ${cw}: ${label}`, onclick: () => configure({ r: cr, w: cw }), onpointerenter: look, onfocus: look, onpointerleave: () => say(cluster.config) }, label));
+    return h("td", {}, h("button", { type: "button", class: `setting ${isSure(config) ? "fresh" : ""}`, disabled: !cluster.isDemo, "aria-pressed": String(here), "aria-label": `R ${cr}, W ${cw}: ${label}`, onclick: () => configure({ r: cr, w: cw }), onpointerenter: look, onfocus: look, onpointerleave: () => say(cluster.config) }, label));
   };
   root.replaceChildren(
     h("table", { class: "settings" },

@@ -28,7 +28,7 @@ export function drawTrees(root, { cluster, key, pair, choose, compare }) {
     h("div", { class: "row" },
       h("div", { class: "segments", role: "group", "aria-label": "Which two to compare" }, pairs.map((one) => h("button", { type: "button", "aria-pressed": String(one[0] === a && one[1] === b), onclick: () => choose(one) },
         token(one[0]), differs(one) ? "≠" : "=", token(one[1])))),
-      cluster.can.write && h("button", { type: "button", id: "compare", onclick: compare }, "Compare now")),
+      cluster.isDemo && h("button", { type: "button", id: "compare", onclick: compare }, "Compare now")),
     h("p", { class: "finding" }, isDifferent
       ? `${isOne ? `One of ${all} differs` : `${a} has ${holds(a) || "nothing"} of ${key}, ${b} has ${holds(b) || "nothing"}`}. ${!linked ? "They cannot reach each other now." : read ? `${read} hashes are enough to find it.` : "The next comparison of their trees finds it."}`
       : `Both have ${isSame ? `the same ${all}` : `${holds(a) || "nothing"} of ${key}`}.${exchange ? ` ${last(exchange)}` : " Comparing one hash is enough to know it."}`),

@@ -30,14 +30,14 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   if (!written.length) {
     root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
       ? "The dashboard cannot ask the nodes that keep this key, so its versions are unknown."
-      : !cluster.can.write ? "No node that answers has a version of this key. Type another key."
+      : !cluster.isDemo ? "No node that answers has a version of this key. Type another key."
       : "No versions yet. The first put makes v1, and each one after it a new version."));
     return;
   }
   const heads = cluster.latest(key);
   // The put to come is drawn as well, so that it is seen beforehand whether it makes a branch.
   const next = { dot: "next", name: "next put", value: "", parents: chosen };
-  const history = cluster.can.write ? [...written, next] : written;
+  const history = cluster.isDemo ? [...written, next] : written;
   const placed = lanes(history);
   const column = Math.max(COLUMN, Math.min(150, root.clientWidth / Math.max(history.length, 4)));
   const x = (v) => placed.get(v.dot).column * column + column / 2;
@@ -66,8 +66,8 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canFol
   const stay = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
   const values = heads.filter(({ deleted }) => !deleted);
-  const verdict = values.length && heads.length > 1 ? conflict(heads, values) : h("p", { class: "verdict" }, single(heads, written, cluster.can.write && chosen));
-  root.replaceChildren(scroller, verdict, ...(cluster.can.write && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
+  const verdict = values.length && heads.length > 1 ? conflict(heads, values) : h("p", { class: "verdict" }, single(heads, written, cluster.isDemo && chosen));
+  root.replaceChildren(scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
   scroller.scrollLeft = stay;
 }
 

@@ -1,21 +1,27 @@
-package io.dynamo.dashboard.page;
+package io.dynamo.examples.dashboard.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.dynamo.api.admin.ClusterAdmin;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.ClusterFaults.Fault;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.load.FaultInjector;
 import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
+import io.dynamo.dashboard.page.RingApi;
+import io.dynamo.examples.dashboard.control.ClusterFaults.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import tools.jackson.databind.JsonNode;
 
 /** Serves the routes that inject faults, and that change N, R and W. */
 final class FaultsApi {
@@ -25,22 +31,28 @@ final class FaultsApi {
     private static final List<String> LINK_FIELDS =
             List.of("from", "to", "cut", "oneWay", "delayMillis", "lossPercent");
 
+    /** Slightly longer than the nodes try to agree. */
+    private static final Duration CONFIGURED_LIMIT = Duration.ofSeconds(25);
+
     private record Disk(String node, long delayMillis) {}
 
-    private record Links(List<ClusterFaults.Link> links) {}
+    private record Links(List<ClusterBackend.Link> links) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final ClusterWatch watch;
     private final EventLog log;
     private final RingApi ring;
     private final FaultInjector injector;
+    private final String store;
 
-    FaultsApi(ClusterBackend backend, ClusterWatch watch, EventLog log, RingApi ring, FaultInjector injector) {
+    FaultsApi(
+            DemoCluster backend, ClusterWatch watch, EventLog log, RingApi ring, FaultInjector injector, String store) {
         this.backend = backend;
         this.watch = watch;
         this.log = log;
         this.ring = ring;
         this.injector = injector;
+        this.store = store;
     }
 
     private String node(HttpCall call) {
@@ -86,7 +98,7 @@ final class FaultsApi {
             return now;
         }
         log.add(Kind.NODE, "N becomes " + n + ", R " + next.r() + " and W " + next.w(), List.of());
-        if (!watch.configure(next)) {
+        if (!apply(next)) {
             call.status(202);
         }
         return watch.config();
@@ -116,9 +128,9 @@ final class FaultsApi {
         JsonNode value = body.path(field);
         List<String> asked = new ArrayList<>();
         if (value.isArray()) {
-            value.forEach(one -> asked.add(one.asText()));
-        } else if (value.isTextual()) {
-            asked.add(value.textValue());
+            value.forEach(one -> asked.add(one.isString() ? one.stringValue() : one.toString()));
+        } else if (value.isString()) {
+            asked.add(value.stringValue());
         }
         if (asked.isEmpty()) {
             throw Problem.badInput(field, value.toString(), "a node or a list of nodes: " + ring.knownIds());
@@ -126,5 +138,38 @@ final class FaultsApi {
         return asked.stream()
                 .map(id -> ring.known(id).orElseThrow(() -> Problem.badInput(field, id, ring.knownIds())))
                 .toList();
+    }
+
+    /**
+     * Changes N, R and W of the shown store.
+     *
+     * @return whether all running nodes use them now; if not, the change waits for nodes that are down
+     */
+    private boolean apply(Config next) {
+        StoreQuorum wanted = new StoreQuorum(store, next.n(), next.r(), next.w());
+        ClusterAdmin admin = backend.anyNode().admin();
+        CompletableFuture<Membership> change = admin.change(wanted).toCompletableFuture();
+        BooleanSupplier isUsed = () -> backend.serving().stream()
+                .allMatch(node -> node.members().quorum(store).equals(wanted));
+        watch.await(() -> change.isDone() || isUsed.getAsBoolean() || isWaiting(admin), CONFIGURED_LIMIT);
+        change.handle((done, why) -> Optional.ofNullable(why))
+                .getNow(Optional.empty())
+                .ifPresent(why -> {
+                    Throwable cause = why.getCause() == null ? why : why.getCause();
+                    throw Problem.of(503, "Not confirmed", String.valueOf(cause.getMessage()))
+                            .exception();
+                });
+        boolean isDone =
+                change.isDone() || ClusterWatch.ask(isUsed::getAsBoolean).orElse(false);
+        if (isDone) {
+            watch.ended("N = " + next.n() + ", R = " + next.r() + ", W = " + next.w());
+        }
+        return isDone;
+    }
+
+    /** Returns whether moving partitions wait for a node that is down. */
+    private boolean isWaiting(ClusterAdmin admin) {
+        return admin.members().phase() != Phase.STABLE
+                && backend.ids().stream().anyMatch(id -> backend.node(id).isEmpty());
     }
 }

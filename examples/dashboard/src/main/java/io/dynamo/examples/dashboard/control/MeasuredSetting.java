@@ -1,7 +1,7 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
-import io.dynamo.dashboard.load.Durations.Latency;
 import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.examples.dashboard.control.Durations.Latency;
 import java.util.concurrent.TimeUnit;
 
 /**

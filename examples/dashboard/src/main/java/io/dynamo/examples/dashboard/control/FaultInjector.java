@@ -1,20 +1,19 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.backend.ClusterFaults.Fault;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
 import io.dynamo.dashboard.model.Sentences;
+import io.dynamo.examples.dashboard.control.ClusterFaults.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
 /** Kills and revives nodes, cuts links and slows disks. Each change is logged and sent to the open pages. */
-public final class FaultInjector {
+final class FaultInjector {
 
     private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(10);
 
@@ -30,17 +29,17 @@ public final class FaultInjector {
 
     record Healed(List<Revived> nodes, int linksMended) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final ClusterWatch watch;
     private final EventLog log;
 
-    public FaultInjector(ClusterBackend backend, ClusterWatch watch, EventLog log) {
+    FaultInjector(DemoCluster backend, ClusterWatch watch, EventLog log) {
         this.backend = backend;
         this.watch = watch;
         this.log = log;
     }
 
-    public Changed kill(String id) {
+    Changed kill(String id) {
         String shown = NodeIds.shown(id);
         if (backend.node(id).isPresent() || backend.isPaused(id)) {
             backend.kill(id);
@@ -50,7 +49,7 @@ public final class FaultInjector {
         return new Changed(shown, false);
     }
 
-    public Changed pause(String id) {
+    Changed pause(String id) {
         String shown = NodeIds.shown(id);
         if (backend.node(id).isPresent()) {
             backend.pause(id);
@@ -60,20 +59,20 @@ public final class FaultInjector {
         return new Changed(shown, false);
     }
 
-    public Revived revive(String id) {
+    Revived revive(String id) {
         String shown = NodeIds.shown(id);
         if (backend.node(id).isPresent()) {
             return new Revived(shown, true, 0);
         }
-        long waiting = watch.waitingFor(id);
+        long waiting = waitingFor(id);
         backend.revive(id);
         log.add(Kind.NODE, shown + " is back", List.of(shown));
         watch.publish();
-        watch.awaitDelivery(id, DELIVERY_LIMIT);
-        return new Revived(shown, true, Math.max(0, waiting - watch.waitingFor(id)));
+        awaitDelivery(id, DELIVERY_LIMIT);
+        return new Revived(shown, true, Math.max(0, waiting - waitingFor(id)));
     }
 
-    public void slowDisk(String id, Duration delay) {
+    void slowDisk(String id, Duration delay) {
         if (delay.equals(backend.faults().disk(id))) {
             return;
         }
@@ -86,8 +85,8 @@ public final class FaultInjector {
     }
 
     /** Sets the fault of all links between two groups of nodes. Logs only a real change. */
-    public void links(List<String> from, List<String> to, Fault fault, boolean oneWay) {
-        List<ClusterFaults.Link> before = backend.faults().links();
+    void links(List<String> from, List<String> to, Fault fault, boolean oneWay) {
+        List<ClusterBackend.Link> before = backend.faults().links();
         for (String a : from) {
             for (String b : to) {
                 backend.faults().set(a, b, fault);
@@ -121,7 +120,7 @@ public final class FaultInjector {
     }
 
     /** Repairs every link and disk, and revives every node. */
-    public Healed heal() {
+    Healed heal() {
         int links = backend.faults().links().size();
         backend.ids().forEach(id -> slowDisk(id, Duration.ZERO));
         backend.faults().clear();
@@ -135,7 +134,26 @@ public final class FaultInjector {
             log.add(Kind.NODE, "Every link works again", List.of());
         }
         watch.publish();
-        backend.ids().forEach(id -> watch.awaitDelivery(id, DELIVERY_LIMIT));
+        backend.ids().forEach(id -> awaitDelivery(id, DELIVERY_LIMIT));
         return new Healed(revived, links);
+    }
+
+    /** Returns how many hints and missed writes the running nodes have for a member. */
+    private long waitingFor(String target) {
+        return waitingFor(target, backend.ids());
+    }
+
+    private long waitingFor(String target, List<String> holders) {
+        return watch.viewsOf(target, holders)
+                .mapToLong(member -> member.hints() + member.missedWrites())
+                .sum();
+    }
+
+    /** Waits until the nodes that can reach a member have delivered all its writes, or until the time limit. */
+    private void awaitDelivery(String target, Duration limit) {
+        List<String> holders = backend.ids().stream()
+                .filter(id -> !backend.faults().get(id, target).isCut())
+                .toList();
+        watch.await(() -> waitingFor(target, holders) == 0, limit);
     }
 }

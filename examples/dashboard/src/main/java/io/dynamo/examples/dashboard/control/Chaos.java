@@ -1,7 +1,6 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
-import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults.Fault;
+import io.dynamo.examples.dashboard.control.ClusterFaults.Fault;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any.
  */
-public final class Chaos implements AutoCloseable {
+final class Chaos implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Chaos.class);
     private static final long PERIOD_SECONDS = 3;
@@ -30,7 +29,7 @@ public final class Chaos implements AutoCloseable {
     /** A faulty node, and its repair. */
     private record Broken(String node, Runnable repair) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final FaultInjector faults;
     private final Random random = new Random();
     private final Deque<Broken> broken = new ArrayDeque<>();
@@ -41,22 +40,22 @@ public final class Chaos implements AutoCloseable {
     });
     private volatile Future<?> running = CompletableFuture.completedFuture(null);
 
-    public Chaos(ClusterBackend backend, FaultInjector faults) {
+    Chaos(DemoCluster backend, FaultInjector faults) {
         this.backend = backend;
         this.faults = faults;
     }
 
-    public boolean isRunning() {
+    boolean isRunning() {
         return !running.isDone();
     }
 
-    public synchronized void start() {
+    synchronized void start() {
         stop();
         running = timer.scheduleWithFixedDelay(this::next, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Stops injecting faults. Existing faults remain. */
-    public synchronized void stop() {
+    synchronized void stop() {
         running.cancel(false);
         broken.clear();
     }

@@ -1,10 +1,8 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.ClusterFaults;
-import io.dynamo.dashboard.model.ClusterState.Can;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.Comparisons;
 import io.dynamo.dashboard.model.EventLog;
@@ -29,9 +27,9 @@ class ChaosTest {
     private final List<String> revived = new CopyOnWriteArrayList<>();
     private Runnable revival = () -> {};
     private final ClusterFaults faults = new ClusterFaults();
-    private final ClusterBackend backend = (ClusterBackend) Proxy.newProxyInstance(
+    private final DemoCluster backend = (DemoCluster) Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {ClusterBackend.class},
+            new Class<?>[] {DemoCluster.class},
             (self, method, args) -> switch (method.getName()) {
                 case "ids" -> List.of("a", "b", "c", "d", "e");
                 case "node", "nextId" -> Optional.empty();
@@ -51,8 +49,7 @@ class ChaosTest {
             backend,
             journal,
             new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal)),
-            "data",
-            new Can(true, true, true, true));
+            "data");
     private final Chaos chaos = new Chaos(backend, new FaultInjector(backend, watch, new EventLog(journal)));
 
     @AfterEach

@@ -1,4 +1,4 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
 import java.util.Arrays;
 

@@ -1,4 +1,4 @@
-package io.dynamo.dashboard.page;
+package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Member;
@@ -14,6 +14,7 @@ import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;
+import io.dynamo.dashboard.page.RingApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,7 +57,7 @@ final class MembersApi implements AutoCloseable {
     /** The number of partitions that move from one owner to another. */
     record Moved(String from, String to, int partitions) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final ClusterWatch watch;
     private final EventLog log;
     private final RingApi ring;
@@ -66,7 +67,7 @@ final class MembersApi implements AutoCloseable {
         return thread;
     });
 
-    MembersApi(ClusterBackend backend, ClusterWatch watch, EventLog log, RingApi ring) {
+    MembersApi(DemoCluster backend, ClusterWatch watch, EventLog log, RingApi ring) {
         this.backend = backend;
         this.watch = watch;
         this.log = log;

@@ -55,7 +55,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     announce,
     get isRunning() { return isRunning; },
     /** The button that starts a rumour, if this cluster can have one. */
-    offer: () => cluster.can.fail && cluster.config.n > 1 && firstUp(cluster) && {
+    offer: () => cluster.config.n > 1 && firstUp(cluster) && {
       text: `Tell only ${firstUp(cluster)}: R = ${nextR(cluster)}`,
       isOff: isRunning || cluster.members.phase !== "stable",
       run: () => isRunning || attempt(start),

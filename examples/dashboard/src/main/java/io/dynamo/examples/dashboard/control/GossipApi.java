@@ -1,19 +1,18 @@
-package io.dynamo.dashboard.page;
+package io.dynamo.examples.dashboard.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
+import io.dynamo.dashboard.page.RingApi;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import tools.jackson.databind.JsonNode;
 
 /** Starts news that travels by gossip alone (Dynamo §4.8.1). */
 final class GossipApi {
@@ -25,13 +24,13 @@ final class GossipApi {
      */
     private record Rumour(String node, String news, long number) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final ClusterWatch watch;
     private final EventLog log;
     private final RingApi ring;
     private final String store;
 
-    GossipApi(ClusterBackend backend, ClusterWatch watch, EventLog log, RingApi ring, String store) {
+    GossipApi(DemoCluster backend, ClusterWatch watch, EventLog log, RingApi ring, String store) {
         this.backend = backend;
         this.watch = watch;
         this.log = log;
@@ -44,7 +43,7 @@ final class GossipApi {
         JsonNode body = Input.object(call);
         Input.onlyFields(body, List.of("node", "r"));
         String asked = Input.text(body, "node").orElse("");
-        NodeAccess node = ring.known(asked)
+        DemoNode node = ring.known(asked)
                 .flatMap(backend::node)
                 .orElseThrow(() -> Problem.badInput("node", asked, "a node that is up"));
         ClusterAdmin.Membership members = node.admin().members();
@@ -55,7 +54,7 @@ final class GossipApi {
         StoreQuorum now = members.quorum(store);
         int r = Input.number(body, "r", 1, now.n()).orElse(now.r());
         if (r == now.r()) {
-            throw Problem.badInput("r", body.path("r").asText(), "1 to " + now.n() + ", except the present " + r);
+            throw Problem.badInput("r", body.path("r").asString(""), "1 to " + now.n() + ", except the present " + r);
         }
         long number = change(node, new StoreQuorum(store, now.n(), r, now.w()));
         Rumour rumour = new Rumour(NodeIds.shown(ring.existing(asked)), "R = " + r, number);
@@ -67,7 +66,7 @@ final class GossipApi {
         return rumour;
     }
 
-    private static long change(NodeAccess node, StoreQuorum wanted) {
+    private static long change(DemoNode node, StoreQuorum wanted) {
         try {
             return node.inspect().changeByGossip(wanted).toCompletableFuture().join();
         } catch (CompletionException e) {

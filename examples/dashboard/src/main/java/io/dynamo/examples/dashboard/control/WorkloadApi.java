@@ -1,11 +1,9 @@
-package io.dynamo.dashboard.page;
+package io.dynamo.examples.dashboard.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
-import io.dynamo.dashboard.load.Chaos;
-import io.dynamo.dashboard.load.Workload;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Starts and stops background writes and random faults. */
 final class WorkloadApi implements AutoCloseable {

@@ -1,8 +1,7 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.api.Context;
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeAccess.Found;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.model.ClusterState.Config;
@@ -33,7 +32,7 @@ import java.util.stream.IntStream;
  *
  * <p>Thread: any.
  */
-public final class Workload implements AutoCloseable {
+final class Workload implements AutoCloseable {
 
     private static final int CLIENTS = 4;
     private static final int CLIENTS_PER_KEY = 2;
@@ -61,9 +60,9 @@ public final class Workload implements AutoCloseable {
             List<MeasuredSetting.Result> measured) {}
 
     /** The keys that were written and deleted since the last report. */
-    public record Touched(List<String> written, List<String> deleted) {}
+    record Touched(List<String> written, List<String> deleted) {}
 
-    private final ClusterBackend backend;
+    private final DemoCluster backend;
     private final ClusterWatch watch;
     private final Journal journal;
     private final BooleanSupplier isChaotic;
@@ -90,8 +89,8 @@ public final class Workload implements AutoCloseable {
     private long forgotten;
     private Optional<Progress> published = Optional.empty();
 
-    public Workload(
-            ClusterBackend backend,
+    Workload(
+            DemoCluster backend,
             ClusterWatch watch,
             Journal journal,
             BooleanSupplier isChaotic,
@@ -104,7 +103,7 @@ public final class Workload implements AutoCloseable {
     }
 
     /** Returns whether the workload writes a key. Another writer would replace its writes, which would then seem lost. */
-    public boolean owns(String key) {
+    boolean owns(String key) {
         return key.startsWith(prefix);
     }
 
@@ -113,7 +112,7 @@ public final class Workload implements AutoCloseable {
     }
 
     /** Starts writing at no more than this rate. */
-    public synchronized void start(int writesPerSecond) {
+    synchronized void start(int writesPerSecond) {
         if (!isWatched) {
             isWatched = true;
             every(CHECK_MILLIS, this::check);
@@ -128,12 +127,12 @@ public final class Workload implements AutoCloseable {
                 .toList();
     }
 
-    public synchronized void stop() {
+    synchronized void stop() {
         clients.forEach(client -> client.cancel(false));
         clients = List.of();
     }
 
-    public synchronized Progress progress() {
+    synchronized Progress progress() {
         return new Progress(
                 !clients.isEmpty(),
                 isChaotic.getAsBoolean(),
@@ -166,8 +165,8 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private NodeAccess anyNode() {
-        List<NodeAccess> serving = backend.serving();
+    private DemoNode anyNode() {
+        List<DemoNode> serving = backend.serving();
         if (serving.isEmpty()) {
             throw ClusterBackend.noNodeRunning();
         }
@@ -180,7 +179,7 @@ public final class Workload implements AutoCloseable {
 
     private static Set<Long> writesIn(Found found) {
         Set<Long> writes = new TreeSet<>();
-        found.siblings().forEach(sibling -> Json.value(sibling).forEach(write -> writes.add(write.asLong())));
+        found.siblings().forEach(sibling -> Json.value(sibling).forEach(write -> writes.add(write.asLong(0))));
         return writes;
     }
 
@@ -271,7 +270,7 @@ public final class Workload implements AutoCloseable {
 
     private void check(String key) {
         Set<Long> due = writes.of(key);
-        NodeAccess node = anyNode();
+        DemoNode node = anyNode();
         Found all = node.getFromAll(key);
         int count = writes.checked(due, writesIn(all), clock.millis());
         foundInRound += count;

@@ -1,9 +1,12 @@
-package io.dynamo.dashboard.backend;
+package io.dynamo.examples.dashboard.control;
 
+import io.dynamo.dashboard.backend.ClusterBackend.Link;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.spi.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -102,7 +105,7 @@ public final class ClusterFaults implements AutoCloseable {
         disks.putAll(other.disks());
         other.links()
                 .forEach(link -> faults.put(
-                        new Direction(NodeIds.ofCluster(link.from()), NodeIds.ofCluster(link.to())),
+                        new Direction(ofCluster(link.from()), ofCluster(link.to())),
                         new Fault(link.cut(), Duration.ofMillis(link.delayMillis()), link.loss())));
     }
 
@@ -171,13 +174,6 @@ public final class ClusterFaults implements AutoCloseable {
     }
 
     /**
-     * One direction with its fault, as the API shows it.
-     *
-     * @param loss the share of messages that is lost, from 0 to 1
-     */
-    public record Link(String from, String to, boolean cut, long delayMillis, double loss) {}
-
-    /**
      * A snapshot of all faults, for a node in another process.
      *
      * @param disks the write delay of each slow disk, by node
@@ -197,5 +193,10 @@ public final class ClusterFaults implements AutoCloseable {
     @Override
     public void close() {
         BY_NAME.remove(name);
+    }
+
+    /** The inverse of {@link NodeIds#shown(String)}. */
+    private static String ofCluster(String shown) {
+        return shown.length() == 1 ? shown.toLowerCase(Locale.ROOT) : shown;
     }
 }

@@ -1,6 +1,6 @@
-package io.dynamo.dashboard.load;
+package io.dynamo.examples.dashboard.control;
 
-import static io.dynamo.dashboard.load.AcknowledgedWrites.MISSING_MILLIS_MAX;
+import static io.dynamo.examples.dashboard.control.AcknowledgedWrites.MISSING_MILLIS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;

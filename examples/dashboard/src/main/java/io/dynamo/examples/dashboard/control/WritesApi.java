@@ -1,0 +1,150 @@
+package io.dynamo.examples.dashboard.control;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.WriteResult;
+import io.dynamo.api.inspect.NodeEvent.Operation;
+import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.http.HttpCall;
+import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Json;
+import io.dynamo.dashboard.http.Problem;
+import io.dynamo.dashboard.model.KeyHistories;
+import io.dynamo.dashboard.model.RequestTrace;
+import io.dynamo.dashboard.model.Version;
+import io.dynamo.dashboard.page.DataApi;
+import io.dynamo.dashboard.page.InsightApi;
+import io.dynamo.dashboard.page.RingApi;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Writes and deletes keys. Each response also reports what the replicas did. */
+final class WritesApi {
+
+    private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
+
+    /**
+     * The response to a write.
+     *
+     * @param success always true, because a failure is a {@link Problem}
+     * @param preferenceList the key's primaries
+     * @param version the name of the new version in the key's history
+     * @param context the context for a write that replaces this one
+     */
+    record Written(
+            String key,
+            boolean success,
+            String coordinator,
+            List<String> preferenceList,
+            List<RequestTrace.Replica> replicas,
+            int acks,
+            int w,
+            List<Version.Entry> clock,
+            @Nullable String version,
+            String context,
+            @Nullable Long traceId) {}
+
+    private final DemoCluster backend;
+    private final KeyHistories histories;
+    private final DataApi data;
+    private final RingApi ring;
+    private final Workload workload;
+
+    WritesApi(DemoCluster backend, KeyHistories histories, DataApi data, RingApi ring, Workload workload) {
+        this.backend = backend;
+        this.histories = histories;
+        this.data = data;
+        this.ring = ring;
+        this.workload = workload;
+    }
+
+    /** {@code PUT /api/data/{key}}. The body is the value, or an object with the value and the writer's context. */
+    Object put(HttpCall call) {
+        String key = Input.key(call);
+        JsonNode body = Json.read(call.bodyAsBytes());
+        if (call.bodyAsBytes().length == 0) {
+            throw Problem.badInput("value", "(no body)", "a JSON value, or an object with the field value");
+        }
+        JsonNode value = body == null ? Json.value(call.body()) : body;
+        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
+        if (value.isObject() && value.has("value")) {
+            Input.onlyFields(value, PUT_FIELDS);
+            context = Input.text(value, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
+            node = Input.text(value, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
+            value = value.get("value");
+        }
+        return write(key, value.toString(), Input.context(context), node);
+    }
+
+    /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
+    Object delete(HttpCall call) {
+        String key = Input.key(call);
+        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
+        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
+        return write(
+                key,
+                null,
+                context.isPresent() ? Input.context(context) : currentContext(key, data.entry(key, node)),
+                node);
+    }
+
+    private Context currentContext(String key, String entry) {
+        data.watch(key);
+        NodeAccess.Found found = node(entry).get(key);
+        if (found.siblings().isEmpty()) {
+            throw Problem.noKey(key, null, found.context().toToken());
+        }
+        histories.found(key, found.siblings(), found.context());
+        return found.context();
+    }
+
+    /** A null value deletes the key. */
+    private Written write(String key, @Nullable String value, Context seen, Optional<String> asked) {
+        if (workload.owns(key)) {
+            throw Problem.of(
+                            409,
+                            "The key is taken",
+                            "The background writes use " + key
+                                    + " to check that none of them is lost. Choose another key.")
+                    .exception();
+        }
+        String entry = data.entry(key, asked);
+        data.watch(key);
+        DataApi.Traced<WriteResult> done = value == null
+                ? data.traced(Operation.DELETE, entry, key, () -> node(entry).delete(key, seen))
+                : data.traced(Operation.PUT, entry, key, () -> node(entry).put(key, value, seen));
+        WriteResult result = done.answer();
+        Optional<Version> version =
+                DataApi.late(histories.written(key, result.coordinator(), value, seen, result.context()));
+        Optional<RequestTrace> trace = done.trace();
+        List<RequestTrace.Replica> replicas = trace.map(RequestTrace::replicas).orElse(List.of());
+        PlacedKey place = ring.place(key);
+        return new Written(
+                key,
+                true,
+                NodeIds.shown(result.coordinator()),
+                NodeIds.shown(place.preferenceList().subList(0, place.n())),
+                replicas,
+                Math.max(result.acknowledged().size(), (int)
+                        replicas.stream().filter(RequestTrace.Replica::ok).count()),
+                ring.config().w(),
+                version.map(Version::clock).orElse(List.of()),
+                version.map(Version::name).orElse(null),
+                result.context().toToken(),
+                trace.map(RequestTrace::id).orElse(null));
+    }
+
+    /** {@code DELETE /api/versions/{key}}. */
+    Object forget(HttpCall call) {
+        String key = Input.key(call);
+        return histories.forgetReplaced(key).orElseThrow(() -> InsightApi.unknown(key));
+    }
+
+    private DemoNode node(String id) {
+        return backend.node(id).orElseThrow(() -> DataApi.notRunning(id));
+    }
+}

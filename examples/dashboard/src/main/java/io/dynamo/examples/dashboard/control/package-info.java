@@ -1,0 +1,9 @@
+/**
+ * Adds to the read-only page everything that changes the cluster: writes, faults, background load, and nodes that join or leave.
+ *
+ * <p>Uses the api and the dashboard library. Thread: those of the HTTP server, and timers of its own.
+ */
+@NullMarked
+package io.dynamo.examples.dashboard.control;
+
+import org.jspecify.annotations.NullMarked;
