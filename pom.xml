@@ -30,7 +30,6 @@
   </scm>
 
   <modules>
-    <module>dynamo-bom</module>
     <module>dynamo-api</module>
     <module>dynamo-core</module>
     <module>dynamo-storage-rocksdb</module>
@@ -40,6 +39,8 @@
     <module>extras/dynamo-dashboard</module>
     <module>extras/dynamo-server</module>
     <module>extras/dynamo-spring-boot-starter</module>
+    <module>extras/dynamo-bom</module>
+    <module>tests</module>
     <module>examples</module>
   </modules>
 
@@ -797,7 +798,7 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <excludePackageNames>io.dynamo.internal:io.dynamo.core.*:io.dynamo.dashboard.*:*.proto</excludePackageNames>
+              <excludePackageNames>io.dynamo.internal:io.dynamo.core.*:io.dynamo.dashboard.*:io.dynamo.testkit.internal:*.proto</excludePackageNames>
             </configuration>
             <executions>
               <execution>

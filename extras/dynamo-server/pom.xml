@@ -60,6 +60,13 @@
       <artifactId>dynamo-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The history checker, and the runner of snippets. -->
+    <dependency>
+      <groupId>io.dynamo</groupId>
+      <artifactId>dynamo-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

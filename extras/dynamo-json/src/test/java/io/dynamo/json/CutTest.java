@@ -9,8 +9,8 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.json.Player.Address;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,8 @@ class CutTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Option[] ALONE = {Option.r(1), Option.w(1)};
 
-    private final SimulatedCluster cluster =
-            new SimulatedCluster(1, SimulationProfile.calm().with(new SimulationProfile.Shape(3, 3, 2, 2, 1, true, 1)));
+    private final VirtualCluster cluster =
+            new VirtualCluster(1, SimulationProfile.calm().with(new SimulationProfile.Shape(3, 3, 2, 2, 1, true, 1)));
 
     @BeforeEach
     void settle() {

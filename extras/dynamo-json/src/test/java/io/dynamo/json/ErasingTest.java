@@ -12,7 +12,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.testkit.sim.SimulatedCluster;
+import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.testkit.sim.SimulatedCluster;
+import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

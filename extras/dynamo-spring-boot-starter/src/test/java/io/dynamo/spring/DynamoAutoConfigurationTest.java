@@ -11,8 +11,8 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.FreePorts;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -76,7 +76,7 @@ class DynamoAutoConfigurationTest {
 
     @Test
     void health_ofTheApplicationsOwnNode_isUpWithOneMemberDown_andDownWithoutAQuorum() {
-        SimulatedCluster cluster = new SimulatedCluster(1, SimulationProfile.calm());
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm());
         cluster.run(Duration.ofSeconds(5));
         application
                 .withBean(Dynamo.class, () -> cluster.node("a"), bean -> bean.setDestroyMethodName(""))

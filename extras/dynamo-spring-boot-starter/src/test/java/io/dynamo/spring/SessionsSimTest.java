@@ -9,8 +9,8 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +25,8 @@ class SessionsSimTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration DETECTION = Duration.ofSeconds(10);
 
-    private final SimulatedCluster cluster = new SimulatedCluster(
-            1, SimulationProfile.calm().with(new SimulationProfile.Shape(5, 3, 2, 2, 1, true, 0.1)));
+    private final VirtualCluster cluster =
+            new VirtualCluster(1, SimulationProfile.calm().with(new SimulationProfile.Shape(5, 3, 2, 2, 1, true, 0.1)));
     private Instant now = Instant.EPOCH;
     private DynamoSessionRepository left;
     private DynamoSessionRepository right;

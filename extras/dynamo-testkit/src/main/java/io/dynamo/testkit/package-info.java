@@ -1,6 +1,6 @@
 /**
- * Helps test applications and plug-ins: a cluster simulator ({@code sim}), a history checker ({@code check}), and the
- * contracts of storage engines and transports ({@code contract}).
+ * Helps test applications and plug-ins. {@link io.dynamo.testkit.SimulatedCluster} runs a whole cluster in a unit test;
+ * the package {@code contract} has the tests of storage engines and transports.
  */
 @NullMarked
 package io.dynamo.testkit;

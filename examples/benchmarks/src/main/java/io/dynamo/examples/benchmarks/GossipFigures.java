@@ -2,8 +2,8 @@ package io.dynamo.examples.benchmarks;
 
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -27,7 +27,7 @@ public final class GossipFigures {
     }
 
     private static void measure(int members) {
-        SimulatedCluster cluster = new SimulatedCluster(
+        VirtualCluster cluster = new VirtualCluster(
                 1,
                 SimulationProfile.calm()
                         .with(new SimulationProfile.Shape(members, 3, 2, 2, 1, true, 0))
@@ -51,7 +51,7 @@ public final class GossipFigures {
         print("ms until all know a change", members, cluster.now().minus(start).toNanos() / 1e6);
     }
 
-    private static ClusterAdmin admin(SimulatedCluster cluster, String id) {
+    private static ClusterAdmin admin(VirtualCluster cluster, String id) {
         return Objects.requireNonNull(cluster.node(id), id).admin();
     }
 

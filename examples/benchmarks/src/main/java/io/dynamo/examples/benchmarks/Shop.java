@@ -5,7 +5,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
-import io.dynamo.testkit.sim.VirtualHosts;
+import io.dynamo.testkit.internal.VirtualHosts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.storage.rocksdb.RocksDbStorageProvider;
-import io.dynamo.testkit.sim.VirtualHosts;
+import io.dynamo.testkit.internal.VirtualHosts;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.ReconcilerLaws;
-import io.dynamo.testkit.sim.SimulatedCluster;
-import io.dynamo.testkit.sim.SimulationProfile;
+import io.dynamo.testkit.SimulatedCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -90,8 +91,8 @@ class OwnReconcilerTest {
      * that were lost.
      */
     private static Set<String> lostWishes(long seed, Reconciler<TreeSet<String>> merge) {
-        SimulatedCluster cluster = new SimulatedCluster(seed, SimulationProfile.calm());
-        cluster.settle();
+        SimulatedCluster cluster =
+                SimulatedCluster.start(seed, 3, DynamoConfig.of(Map.of("storage.engine", "rocksdb")));
         Random random = new Random(seed);
         Set<String> acknowledged = new TreeSet<>();
         for (int i = 0; i < 30; i++) {

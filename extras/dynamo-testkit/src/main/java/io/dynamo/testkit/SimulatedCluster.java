@@ -1,0 +1,257 @@
+package io.dynamo.testkit;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a whole cluster in virtual time, for deterministic tests. Time passes only during blocking calls of its nodes,
+ * and in methods that say so. The same seed and the same calls give the same run, byte for byte.
+ *
+ * <pre>{@code
+ * SimulatedCluster cluster = SimulatedCluster.start(42, 3, DynamoConfig.load(Path.of("dynamo.conf")));
+ * Shop shop = new Shop(cluster.open("a"));
+ * cluster.isolate("b");
+ * shop.add("alice", "book");
+ * }</pre>
+ *
+ * <p>Thread: one. Callbacks and scheduled tasks run on it while time passes, so they must not block. Wait for an
+ * asynchronous call with {@link #await}: its own {@code join} would wait forever.
+ */
+public final class SimulatedCluster {
+
+    private final VirtualCluster cluster;
+
+    private SimulatedCluster(VirtualCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready.
+     *
+     * <p>Ids, addresses, seeds, zones and weights are the simulator's, and so are the network and the disks. Of the
+     * storage settings only one thing counts: a node with the memory engine loses its data when it stops. Without
+     * {@code storage.engine} the nodes have disks, as under {@code dynamo serve}, and a warning says so.
+     *
+     * @param seed the seed of all random decisions
+     * @param nodes the number of nodes, 1 to 26; they are named {@code a}, {@code b}, and so on
+     * @param config the configuration of one of the application's nodes
+     * @throws io.dynamo.api.ConfigException if a setting is wrong
+     */
+    public static SimulatedCluster start(long seed, int nodes, DynamoConfig config) {
+        return new SimulatedCluster(VirtualCluster.start(seed, nodes, config));
+    }
+
+    /**
+     * Returns a node for an application. If the node is down, this starts it and lets time pass, as {@link
+     * DynamoNode#open} would. Do not use the nodes and stores from before a crash.
+     *
+     * @throws IllegalStateException if the node cannot start
+     */
+    public DynamoNode open(String id) {
+        return cluster.open(id);
+    }
+
+    /**
+     * Returns the ids of all nodes, running or not, except those that have left the cluster.
+     *
+     * @return {@code a}, {@code b}, and so on
+     */
+    public List<String> ids() {
+        return cluster.ids();
+    }
+
+    /**
+     * Returns a node.
+     *
+     * @return the node; null while it is down or still starting
+     */
+    public @Nullable DynamoNode node(String id) {
+        return cluster.node(id);
+    }
+
+    /**
+     * Starts a new node, which joins the cluster.
+     *
+     * @return its id: the next letter
+     */
+    public String join() {
+        return cluster.join();
+    }
+
+    /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
+    public void crash(String id) {
+        cluster.crash(id);
+    }
+
+    /** Cuts the power of a node and empties its disk. The node may already be down, and stays down. */
+    public void wipe(String id) {
+        cluster.wipe(id);
+    }
+
+    /** Copies the synced data of a node's disk, for {@link #putBackCopy}. */
+    public void keepCopy(String id) {
+        cluster.keepCopy(id);
+    }
+
+    /**
+     * Cuts the power of a node and replaces its disk by the older copy, if there is one. The storage engine cannot
+     * detect this. The node may already be down, and stays down.
+     */
+    public void putBackCopy(String id) {
+        cluster.putBackCopy(id);
+    }
+
+    /** Stops a node cleanly: pending requests end first. Does nothing if the node is down or still starting. */
+    public void stop(String id) {
+        cluster.stop(id);
+    }
+
+    /** Starts a node with its current disk. Does nothing if the node is running, or was removed from the cluster. */
+    public void restart(String id) {
+        cluster.restart(id);
+    }
+
+    /** Pauses a node, like a long garbage collection, while its clocks continue. Does nothing if the node is down. */
+    public void pause(String id, Duration duration) {
+        cluster.pause(id, duration);
+    }
+
+    /**
+     * Changes the wall clock of a node.
+     *
+     * @param by the change; negative for back
+     */
+    public void jumpClock(String id, Duration by) {
+        cluster.jumpClock(id, by);
+    }
+
+    /** Cuts a link in one direction: all frames are lost. */
+    public void cut(String from, String to) {
+        cluster.cut(from, to);
+    }
+
+    /** Restores a link after {@link #cut}. */
+    public void mend(String from, String to) {
+        cluster.mend(from, to);
+    }
+
+    /** Clogs a link in one direction: frames are delayed and then arrive all at once. */
+    public void clog(String from, String to, Duration duration) {
+        cluster.clog(from, to, duration);
+    }
+
+    /**
+     * Slows down all frames to and from a node.
+     *
+     * @param factor the factor for each delay; 1 is normal
+     */
+    public void slow(String id, int factor) {
+        cluster.slow(id, factor);
+    }
+
+    /**
+     * Slows down the disk of a node.
+     *
+     * @param factor the factor for each write; 1 is normal
+     */
+    public void slowDisk(String id, int factor) {
+        cluster.slowDisk(id, factor);
+    }
+
+    /** Fills the disk of a node or frees it. A full disk refuses every write. */
+    public void fillDisk(String id, boolean isFull) {
+        cluster.fillDisk(id, isFull);
+    }
+
+    /**
+     * Schedules a task, such as the next request of a service under test.
+     *
+     * @param task the task, which runs during {@link #run}, {@link #runUntil} or {@link #await}
+     */
+    public void after(Duration delay, Runnable task) {
+        cluster.after(delay, task);
+    }
+
+    /** Cuts all links between a node and the others. */
+    public void isolate(String id) {
+        cluster.isolate(id);
+    }
+
+    /** Restores all links: none is cut, clogged or slow any more. */
+    public void mendLinks() {
+        cluster.mendLinks();
+    }
+
+    /**
+     * Ends all faults. Links and disks work normally, and stopped nodes start. Past faults
+     * keep their effect: a pause lasts until its end, clocks stay wrong, and delayed frames arrive late.
+     */
+    public void heal() {
+        cluster.heal();
+    }
+
+    /** Lets virtual time pass. */
+    public void run(Duration duration) {
+        cluster.run(duration);
+    }
+
+    /**
+     * Lets virtual time pass until a condition holds.
+     *
+     * @param limit the maximum time to pass
+     */
+    public boolean runUntil(BooleanSupplier enough, Duration limit) {
+        return cluster.runUntil(enough, limit);
+    }
+
+    /**
+     * Lets virtual time pass until an asynchronous call is done.
+     *
+     * @param stage the result of the call
+     * @param limit the maximum time to pass
+     * @throws RuntimeException the failure of the call
+     * @throws IllegalStateException if the call is not done within the limit
+     */
+    public <T> T await(CompletionStage<T> stage, Duration limit) {
+        return cluster.await(stage, limit);
+    }
+
+    /**
+     * Lets virtual time pass until all nodes are ready.
+     *
+     * @return false if they are not ready after 30 s
+     */
+    public boolean settle() {
+        return cluster.settle();
+    }
+
+    /**
+     * Returns the virtual time.
+     *
+     * @return the time since the cluster was created
+     */
+    public Duration now() {
+        return cluster.now();
+    }
+
+    /** Returns a clock for the application. It shows the wall time of a node whose clock is right, and begins in 2020. */
+    public InstantSource clock() {
+        return cluster.clock();
+    }
+
+    /**
+     * Returns a digest of all frames delivered so far, to compare runs.
+     *
+     * @return SHA-256 over time, sequence number, sender, receiver and bytes of each frame
+     */
+    public String traceHash() {
+        return cluster.traceHash();
+    }
+}

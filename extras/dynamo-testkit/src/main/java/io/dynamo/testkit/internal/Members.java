@@ -1,0 +1,256 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.ring.ClusterState.Member;
+import io.dynamo.core.ring.ClusterState.Phase;
+import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.Origin;
+import io.dynamo.core.ring.Placement;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.spi.Address;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which nodes have left a simulated cluster, and which nodes own a key, from the latest state that any node
+ * uses.
+ */
+public final class Members {
+
+    /** N, R and W of profiles in which N changes, as configured. */
+    public static final StoreQuorum CONFIGURED = new StoreQuorum(VirtualCluster.SIBLINGS_STORE, 3, 2, 2);
+
+    private final VirtualCluster cluster;
+    private final Set<String> gone = new TreeSet<>();
+    private @Nullable ClusterState latest;
+    private boolean hasBegun;
+
+    Members(VirtualCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Allows the members to change from now on. */
+    public void begin() {
+        hasBegun = true;
+    }
+
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /**
+     * Changes the members through a node, as an administrator does.
+     *
+     * @param through a node that runs
+     * @param how computes the next cluster state
+     * @return the next state, once a majority has chosen it
+     */
+    public CompletableFuture<ClusterState> change(String through, UnaryOperator<ClusterState> how) {
+        begin();
+        NodeCore core = cluster.core(through);
+        return core == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("node " + through + " is down"))
+                : core.membership().change(how);
+    }
+
+    /** Returns whether all nodes know the current address of each. Until members change, the configuration has them. */
+    public boolean areAddressesKnown() {
+        ClusterState state = latest();
+        return state.number() > 0
+                && cluster.ids().stream().allMatch(id -> {
+                    NodeCore core = cluster.core(id);
+                    Member member = state.member(id);
+                    return core != null
+                            && core.membership().state().number() == state.number()
+                            && member != null
+                            && member.address()
+                                    .equals(cluster.machine(id).member.address());
+                });
+    }
+
+    /** Gives a node that is down another address. */
+    public void move(String id) {
+        SimulatedMachine machine = cluster.machine(id);
+        Address other = new Address("virtual", machine.port() + SimulatedSettings.PORTS);
+        machine.member = new NodeSettings.Member(id, other, 1, "");
+    }
+
+    /** Returns the settings with which a node starts now. They have the current addresses of the other nodes. */
+    public NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, NodeSettings own) {
+        // A member that began alone needs seeds to find the others after the loss of its disk.
+        boolean needsSeeds = starting.hasJoined || configured.size() == 1 && starting.wipes > 0;
+        if (!needsSeeds) {
+            List<NodeSettings.Member> members = configured.stream()
+                    .map(one -> cluster.machine(one.id()).member)
+                    .toList();
+            return own.with(own.cluster().preset(members, Origin.NONE));
+        }
+        List<Address> seeds = cluster.machines().stream()
+                .filter(machine -> machine != starting && !gone.contains(machine.member.id()))
+                .map(machine -> machine.member.address())
+                .toList();
+        return own.with(
+                own.cluster().preset(List.of(starting.member), Origin.NONE).joining(seeds));
+    }
+
+    /** Returns the nodes that have left for good. Their processes have ended. */
+    public Set<String> gone() {
+        if (hasBegun) {
+            latest();
+        }
+        return gone;
+    }
+
+    /** Returns whether a node has left for good, or is dead and was removed. */
+    boolean isRemoved(String id) {
+        if (!hasBegun) {
+            return false;
+        }
+        Member member = latest().member(id);
+        return gone.contains(id) || member != null && member.standing() == Standing.REMOVED;
+    }
+
+    /** Returns the latest state that any node uses. */
+    public ClusterState latest() {
+        ClusterState known = latest;
+        for (SimulatedMachine machine : cluster.machines()) {
+            NodeCore core = machine.run == null ? null : machine.run.core;
+            ClusterState state = core == null ? null : core.membership().state();
+            if (state != null && (known == null || state.number() > known.number())) {
+                known = state;
+            }
+        }
+        if (known == null) {
+            List<Member> first = cluster.machines().stream()
+                    .map(machine -> machine.member)
+                    .map(one -> new Member(one.id(), one.address(), one.weight(), one.zone(), Standing.JOINED))
+                    .toList();
+            return ClusterState.first(first, Math.max(SimulatedSettings.PARTITIONS, first.size()), 3);
+        }
+        if (known != latest) {
+            latest = known;
+            retire(known);
+        }
+        return known;
+    }
+
+    private void retire(ClusterState state) {
+        if (state.phase() != Phase.STABLE) {
+            return;
+        }
+        for (Member member : state.members()) {
+            boolean hasStarted = !member.address().equals(ClusterState.NOWHERE);
+            if (member.standing() == Standing.REMOVED && hasStarted && gone.add(member.id())) {
+                SimulatedMachine machine = cluster.machine(member.id());
+                machine.stop();
+                machine.disk.syncAll();
+            }
+        }
+    }
+
+    /** Returns whether all members use the latest state, and no partition moves. */
+    public boolean areSettled() {
+        ClusterState state = latest();
+        return state.phase() == Phase.STABLE
+                && cluster.ids().stream().allMatch(id -> {
+                    NodeCore core = cluster.core(id);
+                    return core != null && core.membership().state().number() == state.number();
+                });
+    }
+
+    /** Returns the owners of a key that readers ask. */
+    public List<String> owners(String store, String key, int n) {
+        ClusterState state = latest();
+        return owners(state.readers(), store, key, n);
+    }
+
+    /** Returns whether a node is a current or next owner of a key. */
+    public boolean isOwner(String id, StoredKey key) {
+        return !hasBegun || isOwner(latest(), id, key);
+    }
+
+    /** Returns whether a node is an owner both by the latest state and by that of the node that acts. */
+    public boolean isOwner(String id, StoredKey key, String actor) {
+        NodeCore core = cluster.core(actor);
+        return isOwner(id, key)
+                && (!hasBegun || core == null || isOwner(core.membership().state(), id, key));
+    }
+
+    private static boolean isOwner(ClusterState state, String id, StoredKey key) {
+        Member member = state.member(id);
+        return member != null
+                && member.standing() != Standing.REMOVED
+                && state.ownedBy(id, placement -> n(placement, key.store(), CONFIGURED.n()))
+                        .get(key.partition());
+    }
+
+    /** Returns N of a store in a placement. */
+    private static int n(Placement placement, String store, int configured) {
+        return placement.quorums().stream()
+                .filter(quorum -> quorum.store().equals(store))
+                .mapToInt(StoreQuorum::n)
+                .findFirst()
+                .orElse(configured);
+    }
+
+    private static List<String> owners(Placement placement, String store, String key, int configured) {
+        int n = n(placement, store, configured);
+        int partition = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), placement.partitions())
+                .partition();
+        int[] list = placement.preferenceList(partition);
+        List<String> owners = new ArrayList<>();
+        for (int rank = 0; rank < Math.min(n, list.length); rank++) {
+            owners.add(placement.members().get(list[rank]).id());
+        }
+        return owners;
+    }
+
+    /** Returns the given nodes that were owners of a key for the node that read it. */
+    public List<String> answered(String coordinator, String name, int n, List<String> nodes) {
+        NodeCore core = cluster.core(coordinator);
+        return !hasBegun || core == null
+                ? nodes
+                : owning(core.membership().state().readers(), name, n, nodes).nodes();
+    }
+
+    /**
+     * Returns the owners that have acknowledged a write to its coordinator. While the key moves, both the current and the
+     * next owners must have a quorum, and the group with fewer copies counts.
+     */
+    public Owning acknowledged(String coordinator, String name, int n, List<String> nodes) {
+        NodeCore core = cluster.core(coordinator);
+        if (!hasBegun || core == null) {
+            return new Owning(nodes, n);
+        }
+        ClusterState state = core.membership().state();
+        Owning least = owning(state.readers(), name, n, nodes);
+        Placement others = state.others();
+        if (others != null) {
+            Owning second = owning(others, name, n, nodes);
+            least = second.missing() > least.missing() ? second : least;
+        }
+        return least;
+    }
+
+    /** The owners among some nodes, and the number of all owners. */
+    public record Owning(List<String> nodes, int of) {
+        int missing() {
+            return of - nodes.size();
+        }
+    }
+
+    private static Owning owning(Placement placement, String name, int n, List<String> nodes) {
+        String store = name.substring(0, name.indexOf('/'));
+        List<String> owners = owners(placement, store, name.substring(store.length() + 1), n);
+        return new Owning(nodes.stream().filter(owners::contains).toList(), owners.size());
+    }
+}

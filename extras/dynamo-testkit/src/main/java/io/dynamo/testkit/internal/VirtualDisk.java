@@ -1,0 +1,229 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The disk of a node, which survives restarts. A crash loses unsynced batches, the latest first. The disk can be slow
+ * or full, fail to read or write, and return to an older state.
+ */
+public final class VirtualDisk {
+
+    private static final int SLOW_FACTOR = 100;
+
+    /** How many writes may wait. It is low by default, so that simulations meet the refusal. */
+    int waitingMax = 12;
+
+    private final SeededRandom random;
+    private DiskImage durable = new DiskImage();
+    private DiskImage visible = new DiskImage();
+    // The latest synced state, while the disk returns an older one.
+    private @Nullable DiskImage truth;
+    private final List<WriteBatch> unsynced = new ArrayList<>();
+    private @Nullable DiskImage remembered;
+    private @Nullable DiskImage kept;
+    private long busyUntilNanos;
+    private SimulationProfile.Disk profile;
+    private int slowness = 1;
+    private boolean isFull;
+    private Consumer<WriteBatch> tap = batch -> {};
+
+    public VirtualDisk(VirtualScheduler scheduler, String node, SimulationProfile.Disk profile) {
+        this.random = scheduler.random("disk/" + node);
+        this.profile = profile;
+    }
+
+    /** Observes every batch that is written. */
+    public void tap(Consumer<WriteBatch> newTap) {
+        tap = newTap;
+    }
+
+    /** Changes the delays and errors from now on. */
+    public void become(SimulationProfile.Disk other) {
+        profile = other;
+    }
+
+    /** Multiplies the time for each batch; 1 is normal. */
+    public void slow(int factor) {
+        slowness = factor;
+    }
+
+    /** Sets whether the disk is full; then every batch fails. */
+    public void full(boolean full) {
+        isFull = full;
+    }
+
+    /** Queues a batch; returns the time at which it is written. Batches are written in order. */
+    public long accept(WriteBatch batch, long nowNanos) {
+        long delay =
+                random.between(profile.delayMin().toNanos(), profile.delayMax().toNanos());
+        if (random.happens(profile.slow())) {
+            delay *= 1 + random.below(SLOW_FACTOR);
+        }
+        tap.accept(visible.withoutRanges(batch));
+        unsynced.add(batch);
+        busyUntilNanos = Math.max(busyUntilNanos, nowNanos + delay * slowness);
+        return busyUntilNanos;
+    }
+
+    /** Returns the time at which all queued batches are written. */
+    long busyUntilNanos() {
+        return busyUntilNanos;
+    }
+
+    /** Writes a queued batch; returns the failure, if any. A failed batch may still be on the disk after a crash. */
+    public @Nullable StorageException write(WriteBatch batch, boolean sync) {
+        if (isFull) {
+            unsynced.remove(batch);
+            return new StorageException("a virtual disk is full", null);
+        }
+        if (random.happens(profile.failedWrites())) {
+            if (random.happens(0.5)) {
+                unsynced.remove(batch);
+            }
+            return new StorageException("a virtual disk failed to write, as its profile says", null);
+        }
+        visible.apply(batch);
+        if (sync) {
+            sync(batch);
+        }
+        return null;
+    }
+
+    private void sync(WriteBatch last) {
+        int count = unsynced.indexOf(last) + 1;
+        List<WriteBatch> first = unsynced.subList(0, count);
+        first.forEach(durable::apply);
+        first.clear();
+    }
+
+    public void syncAll() {
+        unsynced.forEach(durable::apply);
+        unsynced.clear();
+    }
+
+    public byte @Nullable [] read(KeySpace space, byte[] key) {
+        if (random.happens(profile.failedReads())) {
+            throw new StorageException("a virtual disk failed to read, as its profile says", null);
+        }
+        byte[] value = visible.get(space, key);
+        if (value != null && space == KeySpace.RECORDS && random.happens(profile.corruptReads())) {
+            byte[] corrupt = value.clone();
+            corrupt[random.below(corrupt.length)] ^= (byte) (1 << random.below(Byte.SIZE));
+            return corrupt;
+        }
+        return value;
+    }
+
+    /** Returns the value that a read without errors returns. */
+    public byte @Nullable [] shown(KeySpace space, byte[] key) {
+        return visible.get(space, key);
+    }
+
+    public List<Map.Entry<byte[], byte[]>> scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        return visible.range(space, from, to);
+    }
+
+    /** Returns the latest synced value, even if the disk returns an older state. */
+    public byte @Nullable [] synced(KeySpace space, byte[] key) {
+        return (truth == null ? durable : truth).get(space, key);
+    }
+
+    /** Cuts the power. A random number of unsynced batches survives, the earliest first. */
+    public void crash() {
+        int survivors = random.below(unsynced.size() + 1);
+        unsynced.subList(0, survivors).forEach(durable::apply);
+        unsynced.clear();
+        busyUntilNanos = 0;
+        visible = durable.copy();
+    }
+
+    /** Replaces the disk by an empty one. */
+    public void wipe() {
+        unsynced.clear();
+        busyUntilNanos = 0;
+        durable = new DiskImage();
+        visible = new DiskImage();
+        truth = null;
+        remembered = null;
+        kept = null;
+    }
+
+    /** Remembers the synced state for {@link #goBack}. */
+    public void remember() {
+        remembered = durable.copy();
+    }
+
+    /** Returns to the state of {@link #remember}, after a crash. Does nothing without a remembered state. */
+    public void goBack() {
+        DiskImage older = remembered;
+        if (older != null && isLaterThanRemembered()) {
+            truth = durable;
+            durable = older;
+            visible = older.copy();
+        }
+        remembered = null;
+    }
+
+    /** Returns whether anything was synced since {@link #remember}. */
+    public boolean isLaterThanRemembered() {
+        return remembered != null && truth == null && remembered.commits() < durable.commits();
+    }
+
+    /**
+     * Returns the number of commits that an older state lacks. The storage engine must detect this when it opens the
+     * disk.
+     */
+    long missingCommits() {
+        if (truth != null && truth.commits() <= durable.commits()) {
+            // The disk was opened before and has since written as many commits as were missing. The first of them
+            // recorded the detected rollback.
+            acceptRollback();
+        }
+        return truth == null ? 0 : truth.commits() - durable.commits();
+    }
+
+    /** Returns the number of synced batches. */
+    long commits() {
+        return durable.commits();
+    }
+
+    /** Copies the synced state, like a nightly backup. */
+    public void keepCopy() {
+        kept = durable.copy();
+    }
+
+    /** Fills this new disk with the synced state of another one. */
+    public void copy(VirtualDisk other) {
+        durable = other.durable.copy();
+        visible = other.durable.copy();
+    }
+
+    /** Returns whether there is a copy that is older than the disk. */
+    public boolean hasOlderCopy() {
+        return kept != null && truth == null && kept.commits() < durable.commits();
+    }
+
+    /** Replaces the disk by the copy, after a crash. The storage engine cannot detect this. */
+    public void putBackCopy() {
+        DiskImage copy = kept;
+        if (copy != null && hasOlderCopy()) {
+            unsynced.clear();
+            durable = copy.copy();
+            visible = copy.copy();
+            remembered = null;
+        }
+        kept = null;
+    }
+
+    /** Accepts the older state for good, after the storage engine has detected it. */
+    void acceptRollback() {
+        truth = null;
+    }
+}

@@ -1,0 +1,166 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.config.SettingsReader;
+import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs nodes with your own settings and storage engines in virtual time, on a network that is calm at first.
+ * Unlike {@link VirtualCluster} it shortens no interval, so that it shows what weeks do to a real engine.
+ *
+ * <p>A node's address is {@code virtual:PORT}.  A blocking call lets virtual time pass.
+ *
+ * <p>Thread: one.
+ */
+public final class VirtualHosts {
+    private static final Duration LIMIT = Duration.ofMinutes(30);
+    private static final int LANES = 4;
+
+    private final VirtualScheduler scheduler;
+    private final VirtualNetwork network;
+    private final Map<Integer, VirtualClock> clocks = new TreeMap<>();
+    private final Map<Integer, Running> running = new TreeMap<>();
+    private int starts;
+
+    private record Running(CompletableFuture<NodeCore> started, VirtualRuntime runtime, Runnable kill) {}
+
+    /**
+     * Creates a network without nodes.
+     *
+     * @param seed the seed of all random decisions
+     */
+    public VirtualHosts(long seed) {
+        scheduler = new VirtualScheduler(seed);
+        network = new VirtualNetwork(scheduler, SimulationProfile.calm().network());
+        network.stopTracing();
+    }
+
+    /**
+     * Starts a node, which is open once time has passed and it has found its cluster. Stop it with {@link #stop}.
+     *
+     * @param engine its engine, which must complete each write before {@link StorageEngine#write} returns
+     */
+    public CompletableFuture<DynamoNode> start(DynamoConfig config, int port, StorageEngine engine) {
+        Address address = new Address("virtual", port);
+        NodeSettings settings =
+                SettingsReader.read(config.with("node.address", address)).require(List.of());
+        VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock(port));
+        Transport transport = network.transport(address, runtime);
+        NodeCore.Host host = new NodeCore.Host(LANES, true, Durability.BUFFERED);
+        CompletableFuture<NodeCore> started =
+                NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
+        running.put(port, new Running(started, runtime, () -> {
+            runtime.die();
+            transport.close();
+            engine.close();
+        }));
+        return started.thenApply(core -> new EmbeddedNode(core, () -> {}));
+    }
+
+    /** Stops the node on a port cleanly, even one that has not found its cluster, and closes its engine. */
+    public void stop(int port) {
+        CompletableFuture<NodeCore> started = on(port).started();
+        if (started.isDone() && !started.isCompletedExceptionally()) {
+            await(await(started).drain(Duration.ofSeconds(1).toNanos()));
+        }
+        kill(port);
+    }
+
+    /** Ends the node on a port in the middle of its work, and closes its engine. */
+    public void kill(int port) {
+        on(port).kill().run();
+        running.remove(port);
+    }
+
+    private Running on(int port) {
+        return Objects.requireNonNull(running.get(port), "no node runs on this port");
+    }
+
+    /**
+     * Changes the wall clock of the host with a port, whether its node runs or not.
+     *
+     * @param by the change; negative for back
+     */
+    public void jumpClock(int port, Duration by) {
+        clock(port).jump(by.toMillis());
+    }
+
+    private VirtualClock clock(int port) {
+        return clocks.computeIfAbsent(port, any -> new VirtualClock(0, 0));
+    }
+
+    /** Pauses the node on a port, like a suspended machine, while its clocks continue. */
+    public void pause(int port, Duration time) {
+        on(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
+    }
+
+    /** Changes the delays and losses of frames, and mends all cuts. */
+    public void network(SimulationProfile.Network profile) {
+        network.heal();
+        network.become(profile);
+    }
+
+    /** Drops all frames between two ports for a time. */
+    public void cut(int port, int otherPort, Duration time) {
+        network.cut(port, otherPort);
+        network.cut(otherPort, port);
+        after(time, () -> {
+            network.mend(port, otherPort);
+            network.mend(otherPort, port);
+        });
+    }
+
+    /** Runs a task when some virtual time has passed. The task itself must not let time pass. */
+    public void after(Duration delay, Runnable task) {
+        scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
+    }
+
+    /** {@return the number of events so far} */
+    public long events() {
+        return scheduler.happened();
+    }
+
+    /** {@return the virtual time since the start} */
+    public Duration now() {
+        return Duration.ofNanos(scheduler.nowNanos());
+    }
+
+    /** Lets virtual time pass until a moment. */
+    public void runTo(Duration time) {
+        scheduler.runTo(time.toNanos());
+    }
+
+    /**
+     * Lets virtual time pass until a condition holds.
+     *
+     * @throws IllegalStateException if it does not hold within half an hour
+     */
+    public void runUntil(BooleanSupplier condition) {
+        if (!scheduler.runTo(scheduler.nowNanos() + LIMIT.toNanos(), condition)) {
+            throw new IllegalStateException("not done after " + LIMIT + " of virtual time");
+        }
+    }
+
+    /** Lets virtual time pass until an asynchronous call is done, and returns its result. */
+    public <T> T await(CompletionStage<T> stage) {
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        runUntil(future::isDone);
+        return future.getNow(null);
+    }
+}

@@ -1,0 +1,206 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.spi.Address;
+import io.dynamo.spi.Frame;
+import io.dynamo.spi.Transport;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A network that loses, duplicates, delays and reorders frames, as decided by its profile and the seed. Links can also
+ * be cut, slowed down, or clogged: frames are delayed and then arrive all at once.
+ */
+public final class VirtualNetwork {
+
+    private static final int SLOW_FACTOR = 50;
+
+    private final VirtualScheduler scheduler;
+    private final SeededRandom random;
+    private final TraceHash trace = new TraceHash();
+    private final Map<Integer, VirtualTransport> listening = new TreeMap<>();
+    // The number of active faults that cut each link.
+    private final Map<Long, Integer> cuts = new TreeMap<>();
+    // The end of the clogging of each link.
+    private final Map<Long, Long> clogged = new TreeMap<>();
+    private final Map<Integer, Integer> slowness = new TreeMap<>();
+    private final Map<Long, Long> lastArrival = new TreeMap<>();
+    private boolean isTraced = true;
+    private long latestArrivalNanos;
+    private SimulationProfile.Network profile;
+    private Tap tap = (from, to, frame) -> {};
+    private Loss loss = (from, to, frame) -> false;
+
+    VirtualNetwork(VirtualScheduler scheduler, SimulationProfile.Network profile) {
+        this.scheduler = scheduler;
+        this.random = scheduler.random("network");
+        this.profile = profile;
+    }
+
+    /** Observes every frame that is sent. */
+    public interface Tap {
+        void sent(int fromPort, int toPort, Frame frame);
+    }
+
+    public void tap(Tap newTap) {
+        tap = newTap;
+    }
+
+    /** Decides whether a frame is lost. */
+    public interface Loss {
+        boolean loses(int fromPort, int toPort, Frame frame);
+    }
+
+    /** Adds a rule for losing frames to that of the profile. */
+    public void lose(Loss which) {
+        loss = which;
+    }
+
+    public TraceHash trace() {
+        return trace;
+    }
+
+    /** Leaves further frames out of the trace, which saves encoding and hashing them. */
+    void stopTracing() {
+        isTraced = false;
+    }
+
+    /** Changes the delays and losses from now on. */
+    public void become(SimulationProfile.Network other) {
+        profile = other;
+    }
+
+    public void cut(int fromPort, int toPort) {
+        cuts.merge(link(fromPort, toPort), 1, Integer::sum);
+    }
+
+    /** Undoes one {@link #cut}. The link stays cut while another fault cuts it. */
+    public void mend(int fromPort, int toPort) {
+        cuts.computeIfPresent(link(fromPort, toPort), (link, count) -> count > 1 ? count - 1 : null);
+    }
+
+    /** Delays all frames of a link until a given time. */
+    public void clog(int fromPort, int toPort, long untilNanos) {
+        clogged.merge(link(fromPort, toPort), untilNanos, Math::max);
+    }
+
+    /** Returns the time at which all frames sent so far have arrived. */
+    public long latestArrivalNanos() {
+        return latestArrivalNanos;
+    }
+
+    /** Multiplies the delays of a node's frames; 1 is normal. */
+    public void slow(int port, int factor) {
+        slowness.put(port, factor);
+    }
+
+    /** Ends all faults of links. */
+    public void heal() {
+        cuts.clear();
+        clogged.clear();
+        slowness.clear();
+    }
+
+    public boolean isCut(int fromPort, int toPort) {
+        return !cuts.isEmpty() && cuts.containsKey(link(fromPort, toPort));
+    }
+
+    public Transport transport(Address address, VirtualRuntime runtime) {
+        return new VirtualTransport(address, runtime);
+    }
+
+    private static long link(int fromPort, int toPort) {
+        return (long) fromPort << Integer.SIZE | toPort;
+    }
+
+    private boolean send(int from, int to, Frame frame) {
+        tap.sent(from, to, frame);
+        VirtualTransport receiver = listening.get(to);
+        if (receiver == null || isCut(from, to)) {
+            // The sender may or may not notice that the receiver is unreachable.
+            return random.happens(0.5);
+        }
+        int copies = random.happens(profile.loss()) || loss.loses(from, to, frame)
+                ? 0
+                : random.happens(profile.duplicates()) ? 2 : 1;
+        for (int copy = 0; copy < copies; copy++) {
+            Frame carried = random.happens(profile.encoded()) ? Frame.of(frame.bytes()) : frame;
+            arriveLater(from, to, carried, receiver);
+        }
+        // A connection may break after the frame was delivered, and the sender gets an error.
+        return !random.happens(profile.reportedFailed());
+    }
+
+    private void arriveLater(int from, int to, Frame frame, VirtualTransport meant) {
+        long delay =
+                random.between(profile.delayMin().toNanos(), profile.delayMax().toNanos());
+        if (random.happens(profile.slow())) {
+            delay *= 1 + random.below(SLOW_FACTOR);
+        }
+        delay *= Math.max(slowness.getOrDefault(from, 1), slowness.getOrDefault(to, 1));
+        long arrival = Math.max(scheduler.nowNanos() + delay, clogged.getOrDefault(link(from, to), 0L));
+        if (profile.inOrder()) {
+            arrival = Math.max(arrival, lastArrival.getOrDefault(link(from, to), 0L));
+            lastArrival.put(link(from, to), arrival);
+        }
+        latestArrivalNanos = Math.max(latestArrivalNanos, arrival);
+        scheduler.at(arrival, null, () -> arrive(from, to, frame, meant));
+    }
+
+    private void arrive(int from, int to, Frame frame, VirtualTransport meant) {
+        VirtualTransport receiver = listening.get(to);
+        if (receiver == null || isCut(from, to)) {
+            return;
+        }
+        // The receiving incarnation has ended; the next one at the same address may get the frame.
+        if (receiver != meant && random.happens(0.5)) {
+            return;
+        }
+        long pausedUntil = receiver.runtime.pausedUntilNanos();
+        if (pausedUntil > scheduler.nowNanos()) {
+            scheduler.at(pausedUntil, null, () -> arrive(from, to, frame, receiver));
+            return;
+        }
+        if (isTraced) {
+            trace.delivered(scheduler.nowNanos(), scheduler.happened(), from, to, frame.bytes());
+        }
+        receiver.receive(frame);
+    }
+
+    private final class VirtualTransport implements Transport {
+        private final Address address;
+        private final VirtualRuntime runtime;
+        private @Nullable Receiver receiver;
+
+        VirtualTransport(Address address, VirtualRuntime runtime) {
+            this.address = address;
+            this.runtime = runtime;
+        }
+
+        @Override
+        public Address start(Receiver newReceiver) {
+            receiver = newReceiver;
+            if (listening.putIfAbsent(address.port(), this) != null) {
+                throw new IllegalStateException("the address " + address + " is in use");
+            }
+            return address;
+        }
+
+        private void receive(Frame frame) {
+            Receiver to = receiver;
+            if (to != null && runtime.isAlive()) {
+                to.receive(frame);
+            }
+        }
+
+        @Override
+        public boolean send(Address to, Frame frame) {
+            return runtime.isAlive() && VirtualNetwork.this.send(address.port(), to.port(), frame);
+        }
+
+        @Override
+        public void close() {
+            listening.remove(address.port(), this);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.spi.NodeRuntime;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs the tasks of one incarnation of a node in virtual time. Its tasks are dropped when it ends, and wait while it is
+ * paused.
+ */
+public final class VirtualRuntime implements NodeRuntime {
+
+    // The longest random delay of an immediate task, so that lanes and nodes interleave differently for each seed.
+    private static final int SOON_NANOS_MAX = 20_000;
+
+    private final VirtualScheduler scheduler;
+    private final String name;
+    private final VirtualClock clock;
+    private final SeededRandom interleaving;
+    private boolean alive = true;
+    private long pausedUntilNanos;
+
+    /**
+     * @param name the node and its incarnation; each has its own random streams
+     */
+    VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
+        this.scheduler = scheduler;
+        this.name = name;
+        this.clock = clock;
+        this.interleaving = scheduler.random("interleaving/" + name);
+    }
+
+    boolean isAlive() {
+        return alive;
+    }
+
+    void die() {
+        alive = false;
+    }
+
+    /** Pauses the whole process, like a long garbage collection, while its clocks continue. */
+    void pauseUntil(long virtualNanos) {
+        pausedUntilNanos = Math.max(pausedUntilNanos, virtualNanos);
+    }
+
+    public long pausedUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        scheduler.at(scheduler.nowNanos() + interleaving.below(SOON_NANOS_MAX), this, task);
+    }
+
+    @Override
+    public Cancellable schedule(long delayNanos, Runnable task) {
+        long delay = clock.virtualDelay(Math.max(0, delayNanos)) + interleaving.below(SOON_NANOS_MAX);
+        return scheduler.at(scheduler.nowNanos() + delay, this, task)::cancel;
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanos(scheduler.nowNanos());
+    }
+
+    @Override
+    public long wallMicros() {
+        return clock.wallMicros(scheduler.nowNanos());
+    }
+
+    @Override
+    public RandomGenerator random(String label) {
+        return scheduler.random("node/" + name + "/" + label);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return this::execute;
+    }
+
+    /** Lets virtual time pass, for all nodes. */
+    @Override
+    public <T> T await(CompletionStage<T> stage, long limitNanos) throws TimeoutException {
+        if (scheduler.isInEvent()) {
+            throw new IllegalStateException(
+                    "a callback or a scheduled task cannot block in virtual time: use Store.async() in it");
+        }
+        CompletableFuture<T> future = stage.toCompletableFuture();
+        if (!scheduler.runTo(scheduler.nowNanos() + Math.min(limitNanos, Long.MAX_VALUE / 2), future::isDone)) {
+            throw new TimeoutException();
+        }
+        return resultOf(future);
+    }
+
+    /** Returns the result of a future that is done, or throws its failure. */
+    static <T> T resultOf(CompletableFuture<T> done) {
+        try {
+            return done.getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.dynamo.testkit.internal;
+
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A storage engine on a virtual disk, for one incarnation of a node. It refuses writes while too many are queued. */
+final class VirtualStorageEngine implements StorageEngine {
+
+    private final VirtualScheduler scheduler;
+    private final VirtualRuntime runtime;
+    private final VirtualDisk disk;
+    private boolean isClosed;
+    private int waiting;
+
+    private VirtualStorageEngine(VirtualScheduler scheduler, VirtualRuntime runtime, VirtualDisk disk) {
+        this.scheduler = scheduler;
+        this.runtime = runtime;
+        this.disk = disk;
+    }
+
+    /** Opens a disk. The engine reports a rollback of the disk, as the SPI requires. */
+    static VirtualStorageEngine open(VirtualScheduler scheduler, VirtualRuntime runtime, VirtualDisk disk) {
+        return new VirtualStorageEngine(scheduler, runtime, disk);
+    }
+
+    @Override
+    public Optional<String> detectedRollback() {
+        long missing = disk.missingCommits();
+        return missing == 0
+                ? Optional.empty()
+                : Optional.of("the storage went back in time: " + missing + " synced changes are missing");
+    }
+
+    @Override
+    public void acknowledgeRollback() {
+        disk.acceptRollback();
+    }
+
+    @Override
+    public long durableSequence() {
+        return disk.commits();
+    }
+
+    @Override
+    public byte @Nullable [] get(KeySpace space, byte[] key) {
+        checkOpen();
+        return disk.read(space, key);
+    }
+
+    @Override
+    public void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion) {
+        if (isClosed) {
+            completion.accept(closed());
+            return;
+        }
+        if (waiting >= disk.waitingMax) {
+            completion.accept(new StorageException("too many writes wait for a virtual disk", null));
+            return;
+        }
+        waiting++;
+        long when = disk.accept(batch, scheduler.nowNanos());
+        // The disk continues while the process is paused; the process gets the result afterwards.
+        scheduler.at(when, null, () -> {
+            waiting--;
+            if (runtime.isAlive()) {
+                StorageException failure = disk.write(batch, durability == Durability.SYNC);
+                if (runtime.pausedUntilNanos() > scheduler.nowNanos()) {
+                    scheduler.at(scheduler.nowNanos(), runtime, () -> completion.accept(failure));
+                } else {
+                    completion.accept(failure);
+                }
+            }
+        });
+    }
+
+    @Override
+    public Scan scan(KeySpace space, byte[] from, byte @Nullable [] to) {
+        checkOpen();
+        return new CopiedScan(disk.scan(space, from, to).iterator());
+    }
+
+    @Override
+    public void flush() {
+        checkOpen();
+        disk.syncAll();
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            disk.syncAll();
+        }
+    }
+
+    private void checkOpen() {
+        if (isClosed) {
+            throw closed();
+        }
+    }
+
+    private static StorageException closed() {
+        return new StorageException("the virtual disk is closed", null);
+    }
+
+    private record CopiedScan(Iterator<Map.Entry<byte[], byte[]>> rest) implements Scan {
+        @Override
+        public boolean hasNext() {
+            return rest.hasNext();
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> next() {
+            return rest.next();
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,132 @@
+package io.dynamo.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.ConfigException;
+import io.dynamo.api.Dynamo;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An application's configuration and blocking calls work on a simulated cluster. */
+class ApplicationTest {
+    private static final DynamoConfig NO_ENGINE = DynamoConfig.empty().with("cluster.partitions", 8);
+    private static final DynamoConfig IN_MEMORY = NO_ENGINE.with("storage.engine", "memory");
+    private static final DynamoConfig ON_DISK = IN_MEMORY.with("storage.engine", "rocksdb");
+
+    private static Store<String> notes(Dynamo dynamo) {
+        return dynamo.store("notes", Codec.utf8(), Reconciler.siblings());
+    }
+
+    @Test
+    void settings_ofTheApplication_hold_alsoOnANodeThatJoins() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 3, ON_DISK.with("limits.value", "10B"));
+
+        assertThatThrownBy(() -> notes(cluster.open(cluster.join())).put("k", "more than ten bytes"))
+                .hasMessageContaining("limits.value is 10 bytes");
+        assertThatThrownBy(() -> SimulatedCluster.start(1, 3, ON_DISK.with("quorum.x", 1)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("quorum.x");
+    }
+
+    @Test
+    void powerCut_losesTheDataOfTheMemoryEngineOnly() {
+        assertThat(afterPowerCut(ON_DISK)).contains("v");
+        assertThat(afterPowerCut(NO_ENGINE)).as("as under dynamo serve").contains("v");
+        assertThat(afterPowerCut(IN_MEMORY)).isEmpty();
+    }
+
+    private static Optional<String> afterPowerCut(DynamoConfig config) {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 3, config);
+        notes(cluster.open("a")).put("k", "v");
+        cluster.ids().forEach(cluster::crash);
+        cluster.heal();
+        assertThat(cluster.settle()).isTrue();
+        return notes(cluster.open("a")).get("k").value();
+    }
+
+    /** In some runs the member begins to recover before it has dropped the partitions that have moved. */
+    @Test
+    @Tag("deep")
+    void member_onADiskFromBeforeAJoin_reportsNoDataLoss() {
+        for (long seed = 1; seed <= 15; seed++) {
+            VirtualCluster cluster = VirtualCluster.start(seed, 3, ON_DISK.with("cluster.partitions", 16));
+            Store<String> notes = notes(cluster.open("a"));
+            IntStream.range(0, 100).forEach(i -> notes.put("key-" + i, "value", Option.w(3)));
+            cluster.keepCopy("b");
+            cluster.join();
+            cluster.run(Duration.ofSeconds(30));
+            cluster.putBackCopy("b");
+            cluster.restart("b");
+
+            assertThat(cluster.settle()).isTrue();
+            assertThat(cluster.core("b").figures().exchanges().lost())
+                    .as("seed %d", seed)
+                    .isZero();
+        }
+    }
+
+    @Test
+    void crashedNode_failsItsWrites_andClosingItLeavesItsSuccessorRunning() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 3, ON_DISK);
+        Dynamo dead = cluster.open("a");
+        cluster.crash("a");
+        Dynamo successor = cluster.open("a");
+
+        assertThatThrownBy(() -> notes(dead).put("k", "lost")).isInstanceOf(DynamoException.class);
+        dead.close();
+
+        notes(successor).put("k", "v");
+        successor.close();
+        assertThat(cluster.node("a")).isNull();
+    }
+
+    @Test
+    void blockingCalls_withOneSeed_giveOneRun() {
+        assertThat(run(5)).isEqualTo(run(5)).isNotEqualTo(run(6));
+    }
+
+    private static String run(long seed) {
+        SimulatedCluster cluster = SimulatedCluster.start(seed, 3, ON_DISK);
+        Store<String> notes = notes(cluster.open("a"));
+        assertThat(notes.putAll(IntStream.range(0, 50).mapToObj(i -> Map.entry("k" + i, "v")))
+                        .failures())
+                .isEmpty();
+        assertThat(notes.scan("")).hasSize(50);
+        return cluster.traceHash();
+    }
+
+    @Test
+    void clock_isThatOfTheNodes() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 1, IN_MEMORY);
+        Store<String> notes = notes(cluster.open("a"));
+        notes.put("k", "v", Option.expiresAt(cluster.clock().instant().plusSeconds(10)));
+
+        cluster.run(Duration.ofSeconds(9));
+        assertThat(notes.get("k").value()).isPresent();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(notes.get("k").value()).isEmpty();
+    }
+
+    @Test
+    void blockingCall_inAScheduledTask_isRefused_andSaysWhatToDo() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, 1, IN_MEMORY);
+        Store<String> notes = notes(cluster.open("a"));
+        cluster.after(Duration.ZERO, () -> notes.get("k"));
+
+        assertThatThrownBy(() -> cluster.run(Duration.ofSeconds(1)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("Store.async()");
+    }
+}

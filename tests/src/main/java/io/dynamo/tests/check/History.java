@@ -1,0 +1,298 @@
+package io.dynamo.tests.check;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Records what the clients of one test run saw: their writes and reads, the final value of each key, and the copies
+ * that faults destroyed. Each write has a number.
+ */
+public final class History {
+
+    final List<WriteEvent> writes = new ArrayList<>();
+    final List<ReadEvent> reads = new ArrayList<>();
+    final Map<String, ReadEvent> finals = new TreeMap<>();
+    /** Writes that two coordinators executed, each with the later writes whose clients had seen its repeat. */
+    final Map<Integer, SortedSet<Integer>> executedTwice = new TreeMap<>();
+
+    private final Map<Integer, List<LateRepeat>> lateRepeats = new TreeMap<>();
+    private final List<Destruction> destructions = new ArrayList<>();
+    private final List<Absence> absences = new ArrayList<>();
+    private final List<Timeline.Line> happenings = new ArrayList<>();
+    private final TreeMap<String, Rules> rules = new TreeMap<>();
+    long skewNanosMax = Long.MAX_VALUE;
+    private Duration writeIdRetention = Duration.ofDays(365);
+
+    /**
+     * The quorum settings and guarantees of a key's store.
+     *
+     * @param n the number of replicas
+     * @param r the responses that a read needs
+     * @param w the acknowledgements that a write needs
+     * @param lastWriteOnly whether concurrent writes may be dropped
+     * @param owners the replicas of the key
+     */
+    public record Rules(int n, int r, int w, boolean lastWriteOnly, List<String> owners) {}
+
+    /**
+     * The arrival of a write's repeat at a replica that has already replaced the first attempt.
+     *
+     * @param isFirstCoordinator whether the replica minted the first attempt, and so stored the write id on its disk
+     * @param idAge the age of the write id by the clock of the replica
+     * @param hasRestarted whether the replica has restarted since it replaced the first attempt
+     */
+    public record LateRepeat(boolean isFirstCoordinator, Duration idAge, boolean hasRestarted) {}
+
+    /** The loss of acknowledged copies on one node. */
+    private record Destruction(String node, long nanos) {}
+
+    /** The time during which a node had no copies, until the other replicas restored them. */
+    private record Absence(String node, long fromNanos, long toNanos) {
+
+        boolean isAt(long nanos) {
+            return fromNanos <= nanos && nanos < toNanos;
+        }
+    }
+
+    /** Sets the guarantees of a key. Must be called before the history is checked. */
+    public void promise(String key, Rules promise) {
+        rules.put(key, promise);
+    }
+
+    /**
+     * Declares that wall clocks agree, so that the order of writes decides where the last write wins.
+     *
+     * @param nanos the largest difference between two clocks
+     */
+    public void clocksDifferBy(long nanos) {
+        skewNanosMax = nanos;
+    }
+
+    /**
+     * Adds a write that a client begins.
+     *
+     * @param seen the writes that its causal context covers
+     * @return the event; its outcomes are added to it
+     */
+    public WriteEvent begin(String key, boolean isDelete, String client, long nowNanos, SortedSet<Integer> seen) {
+        WriteEvent write = new WriteEvent(writes.size(), key, isDelete, client, nowNanos, seen);
+        writes.add(write);
+        return write;
+    }
+
+    /** Adds a finished read. */
+    public void read(ReadEvent read) {
+        reads.add(read);
+    }
+
+    /**
+     * Sets the final value of a key, read after the cluster has converged.
+     *
+     * @param end the last read
+     */
+    public void end(ReadEvent end) {
+        finals.put(end.key(), end);
+    }
+
+    /**
+     * Records that two coordinators executed a write, because they could not hear each other.
+     *
+     * @param coveringRepeat the writes whose contexts cover the version of the second coordinator
+     */
+    public void executedTwice(int number, SortedSet<Integer> coveringRepeat) {
+        executedTwice.put(number, coveringRepeat);
+    }
+
+    /**
+     * Sets {@code write-id.retention}.
+     *
+     * @param retention nodes keep a write id on disk for twice as long
+     */
+    public void writeIdRetention(Duration retention) {
+        writeIdRetention = retention;
+    }
+
+    /** Records that a replica stored the repeat of a write although it had replaced the first attempt. */
+    public void storedLate(int number, LateRepeat repeat) {
+        lateRepeats.computeIfAbsent(number, ignored -> new ArrayList<>()).add(repeat);
+    }
+
+    /**
+     * Returns whether every replica that could have recognised the repeat of a write had the right to forget its id: in
+     * memory by a restart, and on the disk of the first coordinator after twice the retention (ADR 0004).
+     */
+    boolean isIdForgotten(int number) {
+        List<LateRepeat> late = lateRepeats.getOrDefault(number, List.of());
+        Duration kept = writeIdRetention.multipliedBy(2);
+        return late.stream().allMatch(LateRepeat::hasRestarted)
+                && late.stream()
+                        .anyMatch(one -> one.isFirstCoordinator() && one.idAge().compareTo(kept) > 0);
+    }
+
+    /** Records that a node lost copies that it had acknowledged, by a wiped disk or by a power cut before a sync. */
+    public void destroyed(String node, long nanos) {
+        destructions.add(new Destruction(node, nanos));
+    }
+
+    /** Records that a node lost all its copies. It answers no reads until they are restored. */
+    public void wiped(String node, long nanos) {
+        restored(node, nanos);
+        absences.add(new Absence(node, nanos, Long.MAX_VALUE));
+    }
+
+    /** Records that a wiped node has copied all data back from the other replicas. */
+    public void restored(String node, long nanos) {
+        absences.replaceAll(absence -> absence.node().equals(node) && absence.isAt(nanos)
+                ? new Absence(node, absence.fromNanos(), nanos)
+                : absence);
+    }
+
+    /**
+     * Adds a fault or another event of the cluster to the timeline.
+     *
+     * @param what the event in words
+     */
+    public void happened(long nanos, String what) {
+        happenings.add(new Timeline.Line(nanos, what));
+    }
+
+    /**
+     * Returns all writes so far.
+     *
+     * @return the writes, by number
+     */
+    public List<WriteEvent> writes() {
+        return writes;
+    }
+
+    /**
+     * Returns the replicas of a key.
+     *
+     * @return their node ids
+     */
+    public List<String> owners(String key) {
+        return rules(key).owners();
+    }
+
+    /**
+     * Counts the nodes that lost copies since a write began, including those that restored them. Each may have
+     * acknowledged the write as a fallback.
+     */
+    public int destroyedSince(WriteEvent write) {
+        SortedSet<String> lost = destroyed(write);
+        for (Absence absence : absences) {
+            if (absence.fromNanos() >= write.beganNanos) {
+                lost.add(absence.node());
+            }
+        }
+        return lost.size();
+    }
+
+    /**
+     * Returns whether a node has lost copies for good since a write began.
+     *
+     * @return false if it still has every copy that it acknowledged since
+     */
+    public boolean isDestroyedSince(String node, WriteEvent write) {
+        return destroyed(write).contains(node);
+    }
+
+    private SortedSet<String> destroyed(WriteEvent write) {
+        SortedSet<String> lost = new TreeSet<>();
+        for (Destruction destruction : destructions) {
+            if (destruction.nanos() >= write.beganNanos) {
+                lost.add(destruction.node());
+            }
+        }
+        return lost;
+    }
+
+    /**
+     * Returns whether enough copies of a write survived, so that losing it is a violation. A wiped owner restores its
+     * copies from the other owners, unless all were wiped at once. Copies on fallbacks are not restored.
+     */
+    boolean mustSurvive(WriteEvent write) {
+        Rules promise = rules(write.key);
+        return ownerCopies(write) < promise.w()
+                ? destroyedSince(write) < promise.w()
+                : destroyed(write).size() + mostAbsentAtOnce(write, Long.MAX_VALUE) < promise.w();
+    }
+
+    /** Returns a write and all writes that it has seen, directly or indirectly. */
+    public Set<Integer> pastOf(int number) {
+        TreeSet<Integer> all = new TreeSet<>();
+        Deque<Integer> open = new ArrayDeque<>(List.of(number));
+        while (!open.isEmpty()) {
+            int next = open.pop();
+            if (next >= 0 && next < writes.size() && all.add(next)) {
+                open.addAll(writes.get(next).seen);
+            }
+        }
+        return all;
+    }
+
+    /** Counts the owners that had stored the write when its client got the acknowledgement. */
+    int ownerCopies(WriteEvent write) {
+        int count = 0;
+        for (String owner : rules(write.key).owners()) {
+            count += write.acknowledgers().contains(owner) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /**
+     * Returns the largest number of the key's owners that were without copies at the same time, after the write began.
+     */
+    int mostAbsentAtOnce(WriteEvent write, long toNanos) {
+        int most = 0;
+        for (Absence instant : absences) {
+            TreeSet<String> absent = new TreeSet<>();
+            for (Absence other : absences) {
+                if (other.fromNanos() >= write.beganNanos
+                        && other.fromNanos() <= toNanos
+                        && other.isAt(instant.fromNanos())
+                        && owners(write.key).contains(other.node())) {
+                    absent.add(other.node());
+                }
+            }
+            most = Math.max(most, absent.size());
+        }
+        return most;
+    }
+
+    List<Timeline.Line> happenings() {
+        return happenings;
+    }
+
+    Rules rules(String key) {
+        Rules known = rules.get(key);
+        if (known == null) {
+            throw new IllegalStateException("no guarantees are set for key " + key + ": call promise() first");
+        }
+        return known;
+    }
+
+    /**
+     * Counts the owners of a key that lost copies between two instants. Restored copies still count as lost, because
+     * clients cannot see when a copy is restored.
+     */
+    int ownersDestroyed(String key, long fromNanos, long toNanos) {
+        SortedSet<String> lost = new TreeSet<>();
+        for (Destruction destruction : destructions) {
+            if (destruction.nanos() >= fromNanos
+                    && destruction.nanos() <= toNanos
+                    && rules(key).owners().contains(destruction.node())) {
+                lost.add(destruction.node());
+            }
+        }
+        return lost.size();
+    }
+}

@@ -1,0 +1,149 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Slice;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.VersionSetCodec;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.internal.SimulatedMachine;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a fallback deletes a hint only after the owner has the record on disk (HINT, Dynamo §4.6). It sees every
+ * batch that a node writes. It decodes the bytes itself, so that an error in the product's codec cannot hide a
+ * violation.
+ */
+final class HintChecker {
+
+    private static final int AFTER_CHECKSUM = 1 + Integer.BYTES;
+    private static final int ACTOR = 3 * Long.BYTES;
+
+    private final VirtualCluster cluster;
+    private final boolean isSynced;
+    private final DotLedger ledger;
+    private final BiFunction<String, String, CausalContext> forgotten;
+    private final Consumer<String> violated;
+    private final Map<String, Integer> lives = new TreeMap<>();
+    private final Map<String, Long> storedNanos = new TreeMap<>();
+
+    /**
+     * @param forgotten returns the version-vector entries that a node has pruned from a key
+     */
+    HintChecker(
+            VirtualCluster cluster,
+            boolean isSynced,
+            DotLedger ledger,
+            BiFunction<String, String, CausalContext> forgotten,
+            Consumer<String> violated) {
+        this.cluster = cluster;
+        this.isSynced = isSynced;
+        this.ledger = ledger;
+        this.forgotten = forgotten;
+        this.violated = violated;
+    }
+
+    /** A stored hint: the owners that missed the record, and the record. */
+    record Hint(List<String> targets, VersionSet set) {}
+
+    static Hint parse(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes).position(AFTER_CHECKSUM + Long.BYTES);
+        int count = in.get();
+        List<String> targets = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            byte[] target = new byte[in.get()];
+            in.get(target);
+            targets.add(new String(target, StandardCharsets.UTF_8));
+        }
+        int set = in.position() + 1 + (in.get() == 0 ? 0 : ACTOR);
+        return new Hint(targets, VersionSetCodec.decode(new Slice(bytes, set, bytes.length - set)));
+    }
+
+    /**
+     * Returns how often a node stored a first hint for a key. Each time it may create siblings, because it knows
+     * nothing of those that it created before.
+     */
+    int lives(String key) {
+        return lives.getOrDefault(key, 0);
+    }
+
+    /** Checks a batch that a node writes to its disk. */
+    void stored(String fallback, WriteBatch batch) {
+        for (WriteBatch.Change change : batch.changes()) {
+            if (change.space() == KeySpace.HINTS) {
+                byte[] value = change.value();
+                Hint after = value == null ? new Hint(List.of(), VersionSet.EMPTY) : parse(value);
+                StoredKey key = StoredKey.parse(change.key());
+                ledger.enter(fallback, key.toString(), after.set());
+                byte[] before = cluster.machine(fallback).disk.shown(KeySpace.HINTS, change.key());
+                if (before == null && value != null) {
+                    lives.merge(key.toString(), 1, Integer::sum);
+                }
+                keep(fallback, key.toString(), before == null ? null : parse(before), after);
+                if (before != null && value == null) {
+                    ledger.handedOff(fallback, key.toString(), parse(before).set());
+                }
+                if (before != null) {
+                    parse(before).targets().stream()
+                            .filter(target -> !after.targets().contains(target))
+                            .forEach(target ->
+                                    handedOff(fallback, key, parse(before).set(), target));
+                }
+            }
+        }
+    }
+
+    /** Records since when the current hint exists for each owner. */
+    private void keep(String fallback, String key, @Nullable Hint before, Hint after) {
+        List<String> same = before != null && before.set().equals(after.set()) ? before.targets() : List.of();
+        for (String target : after.targets()) {
+            if (!same.contains(target)) {
+                storedNanos.put(
+                        fallback + " " + target + " " + key, cluster.scheduler().nowNanos());
+            }
+        }
+    }
+
+    private void handedOff(String fallback, StoredKey key, VersionSet set, String target) {
+        // Without syncing, a crash may have destroyed the owner's copy after it was acknowledged.
+        if (!isSynced || !cluster.ids().contains(target) || !cluster.members().isOwner(target, key, fallback)) {
+            return;
+        }
+        if (target.equals(fallback)) {
+            // It is an owner: the same batch makes the hint its own record.
+            return;
+        }
+        if (cluster.machine(target).wipes > 0
+                && cluster.machine(target).wipedNanos
+                        >= storedNanos.getOrDefault(fallback + " " + target + " " + key, 0L)) {
+            // The owner had the record and lost it with its whole disk.
+            return;
+        }
+        SimulatedMachine machine = cluster.machine(fallback);
+        if (machine.wipes > 0
+                && storedNanos.getOrDefault(fallback + " " + target + " " + key, 0L) <= machine.wipedNanos) {
+            // The fallback restarted with an old copy of its disk, which contains the hint again. It drops hints that
+            // may have been purged since.
+            return;
+        }
+        byte[] record = cluster.machine(target).disk.synced(KeySpace.RECORDS, key.bytes());
+        if (record == null
+                || !DotLedger.setIn(record)
+                        .context()
+                        .join(forgotten.apply(target, key.toString()))
+                        .covers(set.context())) {
+            violated.accept("HINT " + key + ": " + fallback + " deletes the hint for " + target
+                    + ", whose disk does not have the record");
+        }
+    }
+}

@@ -1,0 +1,463 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.Health;
+import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.Actor;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.testkit.internal.Members;
+import io.dynamo.testkit.internal.SimulatedSettings;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testkit.internal.VirtualDisk;
+import io.dynamo.tests.check.History;
+import io.dynamo.tests.check.HistoryChecker;
+import io.dynamo.tests.check.ReadEvent;
+import io.dynamo.tests.check.WriteEvent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the invariants of one simulation. It records the history of the clients. From frames and disks it checks what
+ * clients cannot see: no dot identifies two writes (I9), W nodes store an acknowledged write (I8), and a version vector
+ * covers only versions that exist (I11).
+ */
+final class InvariantChecker {
+
+    private static final long AT_ONCE_NANOS = 50_000_000;
+    private static final Duration ONE_IS_SYNCED = Duration.ofSeconds(2);
+
+    final History history = new History();
+    /** The number of failed attempts. */
+    int failures;
+
+    private final VirtualCluster cluster;
+    private final SimulationProfile.Shape shape;
+    private final SimulationProfile profile;
+    private final CoordinationChecker coordinationChecker;
+    private final DotLedger ledger;
+    private final HintChecker hints;
+    private final ExpiryChecker expiry;
+    private final PurgeChecker purges;
+    private final PruningChecker pruning;
+    private final List<String> violations = new ArrayList<>();
+    private final Map<Integer, WriteId> ids = new TreeMap<>();
+    private final Map<Integer, CausalContext> contexts = new TreeMap<>();
+    private final TreeSet<Integer> refusedAndFound = new TreeSet<>();
+    // Reads whose deletes are looked up at the end, when the dots of all deletes are known.
+    private final List<Unjudged> unjudged = new ArrayList<>();
+    private final List<Acknowledged> acknowledged = new ArrayList<>();
+
+    private record Unjudged(ReadEvent read, CausalContext context) {}
+
+    private record Acknowledged(WriteEvent write, CausalContext written) {}
+
+    InvariantChecker(VirtualCluster cluster, SimulationProfile profile) {
+        this.cluster = cluster;
+        this.shape = profile.shape();
+        this.profile = profile;
+        this.coordinationChecker = new CoordinationChecker(this::mustLook);
+        this.ledger = new DotLedger(
+                coordinationChecker,
+                () -> cluster.ids().stream()
+                        .mapToLong(id -> cluster.machine(id)
+                                .clock
+                                .wallMillis(cluster.scheduler().nowNanos()))
+                        .max()
+                        .orElse(0));
+        this.expiry = new ExpiryChecker(cluster, ledger, this::violated);
+        cluster.network()
+                .tap((from, to, frame) -> ledger.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame));
+        this.pruning = new PruningChecker(cluster, shape, ledger, this::violated);
+        this.hints = new HintChecker(cluster, shape.synced(), ledger, pruning::of, this::violated);
+        this.purges = new PurgeChecker(cluster, shape, pruning, this::violated);
+        LateRepeats repeats = new LateRepeats(cluster, history::storedLate);
+        history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
+        cluster.tapDisks((id, batch) -> {
+            repeats.stored(id, batch);
+            pruning.stored(id, batch);
+            purges.stored(id, batch);
+            ledger.stored(id, batch);
+            hints.stored(id, batch);
+        });
+    }
+
+    SimulationProfile profile() {
+        return profile;
+    }
+
+    void violated(String what) {
+        violations.add(what);
+    }
+
+    /** Records the context that a client passes with a write. */
+    void began(WriteEvent write, Context context) {
+        if (context instanceof ContextTokens.Seen seen) {
+            contexts.put(write.number(), seen.causal());
+        }
+    }
+
+    /** Sets the id of a write. */
+    void named(WriteEvent write, WriteId id) {
+        ids.put(write.number(), id);
+    }
+
+    /** Records that a client sends a write with its id. */
+    void asked(String node, WriteEvent write, WriteId id) {
+        named(write, id);
+        coordinationChecker.repeated(node, id, write.key());
+    }
+
+    private boolean mustLook(String node) {
+        NodeCore core = cluster.core(node);
+        return shape.n() > 1 && core != null && core.health().missing().isEmpty();
+    }
+
+    ExpiryChecker expiry() {
+        return expiry;
+    }
+
+    /** Adds a finished read; returns the values that were missing because they had expired. */
+    SortedSet<Integer> read(ReadEvent read, Context context, ExpiryChecker.Began began) {
+        CausalContext seen = ((ContextTokens.Seen) context).causal();
+        expiry.judge(read.key(), read.values(), seen, began, read.key().startsWith(VirtualCluster.LWW_STORE + "/"));
+        // Expired values are not in the result, like deletes.
+        SortedSet<Integer> expired = expiry.expired(read.key(), seen, began);
+        expired.removeAll(read.values());
+        read.deletes().addAll(expired);
+        history.read(read);
+        unjudged.add(new Unjudged(read, seen));
+        return expired;
+    }
+
+    /** VIEW: a while after the last fault, a node must see all others as up. */
+    void seesAllUp(String id) {
+        DynamoNode node = cluster.node(id);
+        if (node != null) {
+            for (MemberStatus member : node.view().members()) {
+                if (member.state() != State.UP && member.state() != State.SELF) {
+                    violated("VIEW node " + id + " shows " + member.id() + " as " + member.state()
+                            + " although nothing is wrong: " + member.why());
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
+     * store any key, as a fallback.
+     */
+    int reachable(String node) {
+        NodeCore core = cluster.core(node);
+        if (core == null) {
+            return 0;
+        }
+        Health health = core.health();
+        if (cluster.members().hasBegun()) {
+            // A node that joins takes no hints.
+            return (int) Arrays.stream(core.routing().preferenceList(0))
+                    .filter(peer -> peer.isLinked() && (health.live() || !peer.isSelf()))
+                    .count();
+        }
+        return cluster.ids().size() - health.missing().size() - (health.live() ? 0 : 1);
+    }
+
+    /** WRITEABLE: a node that is linked to W nodes must not refuse a write, even if these nodes are fallbacks. */
+    void refused(WriteEvent write, String node, int reachableBefore, long beganNanos, Throwable failure) {
+        // A slow refusal proves nothing: a link may have been interrupted meanwhile.
+        int w = failure instanceof QuorumException quorum && cluster.members().hasBegun()
+                ? quorum.required()
+                : shape.w();
+        boolean isAtOnce = cluster.scheduler().nowNanos() - beganNanos < AT_ONCE_NANOS;
+        if (failure instanceof QuorumException quorum
+                && quorum.outcome() == Outcome.NOT_APPLIED
+                && isAtOnce
+                && Math.min(reachableBefore, reachable(node)) >= w) {
+            violated("WRITEABLE " + write.key() + ": write #" + write.number() + " was refused by " + node
+                    + ", which is linked to W nodes: " + failure.getMessage());
+        }
+    }
+
+    /**
+     * Returns the maximum number of siblings that a key may have. The limit applies to each coordinator: each owner, each replaced
+     * disk of an owner, and each new hint.
+     */
+    int siblingsMax(String key, int ofEach) {
+        int wipes =
+                cluster.ids().stream().mapToInt(id -> cluster.machine(id).wipes).sum();
+        // Each change of owners brings new coordinators.
+        int changes = (int) cluster.members().latest().number();
+        return ofEach * (shape.n() + hints.lives(key) + wipes + changes * shape.n());
+    }
+
+    /** Adds the final state of a key, which all its replicas have. */
+    void end(ReadEvent end, VersionSet set) {
+        if (set.versions().isEmpty() && !set.context().isEmpty()) {
+            // A delete leaves a tombstone, and one of several concurrent last writes wins.
+            violated("I12 " + end.key() + ": the record covers writes, but has neither a value nor a tombstone");
+        }
+        for (Actor actor : set.context().actors()) {
+            Dot last = new Dot(actor, set.context().highest(actor));
+            if (!ledger.knows(last)) {
+                violated("I11 " + end.key() + ": the context covers " + last + ", which does not exist");
+            }
+        }
+        end.deletes().addAll(expiry.dropped(end.key(), set));
+        history.end(end);
+        unjudged.add(new Unjudged(end, set.context()));
+    }
+
+    /** Adds the state of a key on a replica. */
+    void found(String node, String key, VersionSet set) {
+        ledger.enter(node, key, set);
+    }
+
+    /** Records that a client got the acknowledgement of its write. */
+    void acknowledged(WriteEvent write, WriteResult result) {
+        List<String> owners = new ArrayList<>(result.acknowledged());
+        owners.removeAll(result.hinted());
+        Members.Owning owning = cluster.members().acknowledged(result.coordinator(), write.key(), shape.n(), owners);
+        write.acknowledgedBy(owning.nodes(), owning.of());
+        acknowledged(write, result.context());
+    }
+
+    /** I8: at least W nodes store an acknowledged write, as replicas or as hints, as durably as promised. */
+    void acknowledged(WriteEvent write, Context context) {
+        acknowledged.add(new Acknowledged(write, ((ContextTokens.Seen) context).causal()));
+        if (!shape.synced()) {
+            // A crash may have destroyed a copy before the client got its answer.
+            return;
+        }
+        int copies = copies(write, ((ContextTokens.Seen) context).causal(), cluster.ids(), true, true);
+        if (copies + history.destroyedSince(write) < shape.w()) {
+            violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on " + copies
+                    + " nodes, W is " + shape.w());
+        }
+    }
+
+    /**
+     * I8: as many copies are synced as the client requested. With {@code one-of-n}, one copy is synced soon after,
+     * unless the coordinator crashes.
+     */
+    void synced(WriteEvent write, WriteResult result, int durable) {
+        CausalContext written = ((ContextTokens.Seen) result.context()).causal();
+        if (durable > 0) {
+            judgeSynced(write, written, durable, "requested");
+        }
+        if (profile.bounds().promise().oneOfN()) {
+            cluster.after(ONE_IS_SYNCED, () -> {
+                if (!history.isDestroyedSince(result.coordinator(), write)) {
+                    judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
+                }
+            });
+        }
+    }
+
+    private void judgeSynced(WriteEvent write, CausalContext written, int least, String why) {
+        int copies = copies(write, written, cluster.ids(), true, true);
+        if (copies < least) {
+            violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and " + copies
+                    + " disks have it synced; " + least + " " + why);
+        }
+    }
+
+    /**
+     * I8 after the faults and before any repair: W owners store each acknowledged write, except for destroyed copies.
+     */
+    void checkReplicas() {
+        for (Acknowledged one : acknowledged) {
+            WriteEvent write = one.write();
+            int copies = copies(write, one.written(), ownersOf(write.key()), false, shape.synced());
+            if (copies + history.destroyedSince(write) < shape.w()) {
+                violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
+                        + copies + " of its owners after the faults, W is " + shape.w());
+            }
+        }
+    }
+
+    private List<String> ownersOf(String name) {
+        String store = name.substring(0, name.indexOf('/'));
+        return cluster.members().owners(store, name.substring(store.length() + 1), shape.n());
+    }
+
+    private int copies(
+            WriteEvent write, CausalContext written, List<String> candidates, boolean orAsHint, boolean synced) {
+        String name = write.key();
+        String store = name.substring(0, name.indexOf('/'));
+        byte[] key = name.substring(store.length() + 1).getBytes(StandardCharsets.UTF_8);
+        byte[] stored =
+                StoredKey.of(store, key, SimulatedSettings.partitions(shape)).bytes();
+        int copies = 0;
+        for (String id : candidates) {
+            byte[] record = onDisk(id, KeySpace.RECORDS, stored, synced);
+            byte[] hint = orAsHint ? onDisk(id, KeySpace.HINTS, stored, synced) : null;
+            boolean isThere = record != null
+                            && DotLedger.setIn(record)
+                                    .context()
+                                    .join(pruning.of(id, name))
+                                    .covers(written)
+                    || hint != null
+                            && HintChecker.parse(hint)
+                                    .set()
+                                    .context()
+                                    .join(pruning.ofAny(name))
+                                    .covers(written)
+                    || record != null && cluster.machine(id).showsOlder && hasSeen(write, record)
+                    || record != null && cluster.machine(id).wipes > 0 && hasSuccessor(write, record)
+                    || purges.hasPurged(id, name, written);
+            copies += isThere ? 1 : 0;
+        }
+        return copies;
+    }
+
+    /**
+     * Returns whether a record contains the version of a write, or has replaced it. A node that recovers from an old
+     * copy of its disk drops the versions that the write replaced, so comparing contexts does not work.
+     */
+    private boolean hasSeen(WriteEvent write, byte[] record) {
+        CausalContext seen = DotLedger.setIn(record).context();
+        WriteId id = ids.get(write.number());
+        return id != null && ledger.dotsOf(id).stream().anyMatch(seen::contains);
+    }
+
+    /**
+     * Returns whether a record contains a version that has replaced a write. Its context may say nothing of that if all
+     * owners have recovered from old copies of their disks.
+     */
+    private boolean hasSuccessor(WriteEvent write, byte[] record) {
+        return DotLedger.setIn(record).versions().stream()
+                .anyMatch(version -> ids.entrySet().stream()
+                        .anyMatch(known -> known.getValue().equals(version.writeId())
+                                && history.pastOf(known.getKey()).contains(write.number())));
+    }
+
+    private byte @Nullable [] onDisk(String id, KeySpace space, byte[] key, boolean synced) {
+        VirtualDisk disk = cluster.machine(id).disk;
+        return synced ? disk.synced(space, key) : disk.shown(space, key);
+    }
+
+    /** Returns all violations at the end of the simulation. */
+    List<String> judge() {
+        for (Version version : ledger.executedTwice()) {
+            history.executedTwice(
+                    TestValues.numberIn(Objects.requireNonNull(version.value())),
+                    covering(Dot.ofRepeat(version.writeId())));
+        }
+        expiry.judgeInstants();
+        List<Dot> nameless = ledger.deletesOtherThan(ids.values());
+        unjudged.forEach(one -> findDeletes(one.read(), one.context(), nameless));
+        List<String> all = new ArrayList<>(violations);
+        cluster.brokenInvariants().forEach(broken -> all.add("BROKEN " + broken));
+        judgeBuffers(all);
+        all.addAll(ledger.violations);
+        all.addAll(HistoryChecker.check(history));
+        return all;
+    }
+
+    /** Returns the writes whose contexts cover a dot. */
+    private SortedSet<Integer> covering(Dot dot) {
+        return contexts.entrySet().stream()
+                .filter(write -> write.getValue().contains(dot))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** I11: no node acknowledged more unwritten records than its write buffer allows. */
+    private void judgeBuffers(List<String> all) {
+        int allowed = profile.bounds().promise().writeBuffer();
+        for (String id : cluster.ids()) {
+            int most = cluster.machine(id).bufferedMost;
+            if (most > allowed) {
+                all.add("I11 node " + id + " had acknowledged " + most
+                        + " records before writing them; allowed: at most " + allowed);
+            }
+        }
+    }
+
+    /**
+     * Adds to a read the deletes and expired values that were purged or pruned. If that happened before the read began,
+     * the read covers them; if it happened meanwhile, it may cover them.
+     */
+    private void findPurged(ReadEvent read, List<Dot> nameless) {
+        purges.forEach(read.key(), (atNanos, purged) -> findPurged(read, nameless, atNanos, purged));
+        pruning.forEach(read.key(), (atNanos, gone) -> findPurged(read, nameless, atNanos, gone));
+    }
+
+    private void findPurged(ReadEvent read, List<Dot> nameless, long atNanos, CausalContext purged) {
+        if (atNanos > read.endedNanos()) {
+            return;
+        }
+        SortedSet<Integer> expiring = expiry.covered(read.key(), purged);
+        (atNanos <= read.beganNanos() ? read.deletes() : read.perhaps()).addAll(expiring);
+        for (WriteEvent write : history.writes()) {
+            WriteId id = ids.get(write.number());
+            if (!write.isDelete() || !write.key().equals(read.key())) {
+                continue;
+            }
+            if (id == null
+                    ? nameless.stream().anyMatch(purged::contains)
+                    : ledger.dotsOf(id).stream().anyMatch(purged::contains)) {
+                (id != null && atNanos <= read.beganNanos() ? read.deletes() : read.perhaps()).add(write.number());
+            }
+        }
+    }
+
+    /** Returns the number of purged records. */
+    int purged() {
+        return purges.count();
+    }
+
+    /** Returns the number of records with pruned version vectors. */
+    int pruned() {
+        return pruning.count();
+    }
+
+    /**
+     * Adds to a read the deletes that its context covers. A dot of an unknown write id may belong to any delete whose
+     * id no client knows.
+     */
+    private void findDeletes(ReadEvent read, CausalContext context, List<Dot> nameless) {
+        boolean coversNameless = nameless.stream().anyMatch(context::contains);
+        findPurged(read, nameless);
+        for (WriteEvent write : history.writes()) {
+            if (write.isDelete() && write.key().equals(read.key())) {
+                WriteId id = ids.get(write.number());
+                boolean isRefused = write.outcome() == WriteEvent.Outcome.NOT_APPLIED;
+                if (id == null) {
+                    if (coversNameless && !isRefused) {
+                        read.perhaps().add(write.number());
+                    }
+                } else if (ledger.dotsOf(id).stream().anyMatch(context::contains)) {
+                    read.deletes().add(write.number());
+                    if (isRefused && refusedAndFound.add(write.number())) {
+                        violated(
+                                "I8 " + read.key() + ": delete #" + write.number() + " was NOT_APPLIED and is present");
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.core.versioning.Actor;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.testkit.internal.FaultKind;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks that coordinators deliver missed writes without read repair or anti-entropy (I4). Applies only if no fault
+ * destroys the in-memory list of missed writes.
+ */
+final class MissedWriteChecker {
+
+    private static final Set<FaultKind> DATA_LOSS = EnumSet.of(
+            FaultKind.CRASH,
+            FaultKind.POWER_CUT,
+            FaultKind.ROLLING_RESTART,
+            FaultKind.FULL_DISK,
+            FaultKind.LOST_SUFFIX,
+            FaultKind.MOVE,
+            // A node that was about to join may have coordinated writes.
+            FaultKind.ABORT,
+            FaultKind.REMOVE);
+
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final Plan plan;
+
+    MissedWriteChecker(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.plan = plan;
+    }
+
+    static boolean isFor(SimulationProfile profile) {
+        SimulationProfile.Disk disk = profile.disk();
+        return profile.faults().kinds().stream().noneMatch(DATA_LOSS::contains)
+                && profile.bounds().repairEvery().isZero()
+                && disk.failedWrites() + disk.failedReads() + disk.corruptReads() == 0;
+    }
+
+    /** A delivered hint may cover repeats of writes; the other owners get these entries by anti-entropy. */
+    private static VersionSet withoutRepeats(VersionSet set) {
+        return set.without(set.context().only(Actor::isRepeat), actor -> false);
+    }
+
+    void judge() {
+        if (isFor(plan.profile())) {
+            List<String> differing = AntiEntropyChecker.differing(cluster, plan, MissedWriteChecker::withoutRepeats);
+            differing.forEach(key ->
+                    checker.violated("I4 " + key + ": its replicas differ although all missed writes were delivered"));
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.testkit.internal.SeededRandom;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.History;
+import io.dynamo.tests.sim.Step.Fault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Injects the faults of a plan and ends each after its duration. */
+final class Nemesis {
+
+    private static final int CLOCK_JUMP_MILLIS_MAX = 3_600_000;
+    private static final int STROBES = 20;
+    private static final long STOPPING_NANOS = 100_000_000L;
+
+    private final VirtualCluster cluster;
+    private final History history;
+    private final Plan plan;
+    private final LinkFaults links;
+    // The number of active faults by kind and node. The last one to end restores the normal state.
+    private final Map<String, Integer> lasting = new TreeMap<>();
+    // The nodes that may lose acknowledged data, if writes are not synced.
+    private final List<String> destructible;
+    private final DiskLosses losses;
+    private final MemberFaults memberFaults;
+    private boolean isStopped;
+
+    Nemesis(VirtualCluster cluster, History history, Plan plan) {
+        this.cluster = cluster;
+        this.history = history;
+        this.plan = plan;
+        this.links = new LinkFaults(cluster, this::after);
+        this.destructible = destructible();
+        this.memberFaults = new MemberFaults(cluster, history, plan.profile().shape(), this::after);
+        this.losses = new DiskLosses(cluster, history, plan.profile().shape(), this::after);
+    }
+
+    /**
+     * Draws the nodes that may lose data. An acknowledged write is lost if W nodes lose it. In most runs fewer than W
+     * are affected, so that every acknowledged write must survive.
+     */
+    private List<String> destructible() {
+        SimulationProfile.Shape shape = plan.profile().shape();
+        SeededRandom random = cluster.scheduler().random("atlas");
+        List<String> ids = new ArrayList<>(cluster.ids());
+        if (!shape.synced() && random.happens(0.7)) {
+            while (ids.size() > shape.w() - 1) {
+                ids.remove(random.below(ids.size()));
+            }
+        }
+        return ids;
+    }
+
+    void start() {
+        for (Fault fault : plan.faults()) {
+            after(fault.atNanos(), () -> strike(fault));
+        }
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void strike(Fault fault) {
+        SeededRandom random = cluster.scheduler().random("fault/" + fault.number());
+        String id = cluster.ids().get(random.below(cluster.ids().size()));
+        String kind = fault.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        history.happened(
+                cluster.now().toNanos(), "-- " + kind + " (" + id + ", " + fault.lastsNanos() / 1_000_000 + " ms)");
+        switch (fault.kind()) {
+            case CRASH -> crash(id, fault.lastsNanos());
+            case POWER_CUT -> cluster.ids().forEach(each -> crash(each, random.between(1, fault.lastsNanos())));
+            case ROLLING_RESTART -> rollingRestart(fault.lastsNanos(), random);
+            case PAUSE, STALL -> cluster.pause(id, Duration.ofNanos(fault.lastsNanos()));
+            case SLOW_DISK -> {
+                cluster.machine(id).disk.slow(2 + random.below(99));
+                lasts(fault, id, () -> cluster.machine(id).disk.slow(1));
+            }
+            case FULL_DISK -> {
+                cluster.machine(id).disk.full(true);
+                lasts(fault, id, () -> cluster.machine(id).disk.full(false));
+            }
+            case SLOW_PEER -> lasts(fault, id, links.strike(fault, id, List.of(), random));
+            case LOST_SUFFIX -> losses.loseSuffix(id, random);
+            case WIPE -> losses.wipe(id, fault.lastsNanos());
+            case OLD_COPY -> losses.keepCopy(id, random, fault.lastsNanos());
+            case JOIN -> memberFaults.join();
+            case LEAVE -> memberFaults.leave(id);
+            case REMOVE -> memberFaults.remove(id, losses);
+            case REPLACE -> memberFaults.replace(id);
+            case MOVE -> memberFaults.move(id, () -> crash(id, fault.lastsNanos()));
+            case ABORT -> memberFaults.abort();
+            case QUORUM -> memberFaults.changeQuorum(random);
+            case SPLIT -> {
+                after(fault.lastsNanos(), links.strike(fault, id, List.of(), random));
+                memberFaults.compete();
+            }
+            case CLOCK_JUMP -> cluster.jumpClock(id, Duration.ofMillis(clockJump(random)));
+            case CLOCK_STROBE -> strobe(id, random, fault.lastsNanos());
+            default -> after(fault.lastsNanos(), links.strike(fault, id, owners(random), random));
+        }
+    }
+
+    /** Ends a fault after its duration, unless another one of its kind is active on that node. */
+    private void lasts(Fault fault, String id, Runnable end) {
+        String what = fault.kind() + "/" + id;
+        lasting.merge(what, 1, Integer::sum);
+        after(fault.lastsNanos(), () -> {
+            if (lasting.merge(what, -1, Integer::sum) == 0) {
+                end.run();
+            }
+        });
+    }
+
+    private void crash(String id, long lastsNanos) {
+        boolean isSynced = plan.profile().shape().synced();
+        if (cluster.machine(id).run == null || !isSynced && !destructible.contains(id)) {
+            return;
+        }
+        if (!isSynced) {
+            history.destroyed(id, cluster.now().toNanos());
+        }
+        cluster.crash(id);
+        after(lastsNanos, () -> cluster.restart(id));
+    }
+
+    /** Stops the nodes cleanly, like an operator, or kills them without waiting, like a script. */
+    private void rollingRestart(long lastsNanos, SeededRandom random) {
+        boolean isClean = random.happens(0.5);
+        long each = lastsNanos / cluster.ids().size();
+        for (int i = 0; i < cluster.ids().size(); i++) {
+            String id = cluster.ids().get(i);
+            after(i * each, () -> {
+                if (isClean) {
+                    cluster.stop(id);
+                    after(each * 9 / 10, () -> restartWhenDown(id));
+                } else {
+                    crash(id, each * 9 / 10);
+                }
+            });
+        }
+    }
+
+    private void restartWhenDown(String id) {
+        if (cluster.machine(id).isStopping()) {
+            after(STOPPING_NANOS, () -> restartWhenDown(id));
+        } else {
+            cluster.restart(id);
+        }
+    }
+
+    private static long clockJump(SeededRandom random) {
+        return random.between(-CLOCK_JUMP_MILLIS_MAX, CLOCK_JUMP_MILLIS_MAX);
+    }
+
+    private void strobe(String id, SeededRandom random, long lastsNanos) {
+        long jump = clockJump(random);
+        for (int i = 0; i < STROBES; i++) {
+            long by = i % 2 == 0 ? jump : -jump;
+            after(lastsNanos / STROBES * i, () -> cluster.jumpClock(id, Duration.ofMillis(by)));
+        }
+    }
+
+    /** Returns the owners of one of the workload's keys. */
+    private List<String> owners(SeededRandom random) {
+        List<String> names = new ArrayList<>(Simulation.keys(plan));
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        String name = names.get(random.below(names.size()));
+        int end = name.indexOf('/');
+        return cluster.members()
+                .owners(
+                        name.substring(0, end),
+                        name.substring(end + 1),
+                        plan.profile().shape().n());
+    }
+
+    private void after(long nanos, Runnable what) {
+        cluster.scheduler().at(cluster.scheduler().nowNanos() + nanos, null, () -> {
+            if (!isStopped) {
+                what.run();
+            }
+        });
+    }
+}

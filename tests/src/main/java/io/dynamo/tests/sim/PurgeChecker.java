@@ -1,0 +1,155 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
+import io.dynamo.testkit.internal.SimulatedMachine;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.testkit.internal.VirtualDisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the purging of deleted and expired records, by looking at every batch that a node writes (I5). A record may be
+ * purged if every owner has synced it, and no hint contains an older version. No purged version may come back. Other
+ * checkers ask here whether a missing record was purged.
+ */
+final class PurgeChecker {
+
+    private final VirtualCluster cluster;
+    private final SimulationProfile.Shape shape;
+    private final PruningChecker pruning;
+    private final Consumer<String> violated;
+    private final Map<String, List<Purge>> purges = new TreeMap<>();
+
+    /** A record that a node purged. */
+    private record Purge(String node, long atNanos, CausalContext context) {}
+
+    PurgeChecker(
+            VirtualCluster cluster, SimulationProfile.Shape shape, PruningChecker pruning, Consumer<String> violated) {
+        this.cluster = cluster;
+        this.shape = shape;
+        this.pruning = pruning;
+        this.violated = violated;
+    }
+
+    /** Checks a batch that a node writes to its disk. */
+    void stored(String node, WriteBatch batch) {
+        for (WriteBatch.Change change : batch.changes()) {
+            byte[] value = change.value();
+            if (change.space() == KeySpace.RECORDS && value == null) {
+                byte[] before = cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key());
+                if (before != null && !cluster.isOnOlderDisk(node)) {
+                    checkPurge(node, StoredKey.parse(change.key()), DotLedger.setIn(before));
+                }
+            } else if ((change.space() == KeySpace.RECORDS || change.space() == KeySpace.HINTS) && value != null) {
+                checkNotRestored(node, change.space(), StoredKey.parse(change.key()), setIn(change.space(), value));
+            }
+        }
+    }
+
+    private static VersionSet setIn(KeySpace space, byte[] value) {
+        return space == KeySpace.RECORDS
+                ? DotLedger.setIn(value)
+                : HintChecker.parse(value).set();
+    }
+
+    private void checkPurge(String node, StoredKey key, VersionSet set) {
+        if (cluster.members().hasBegun()
+                && !cluster.members()
+                        .owners(key.store(), nameOf(key), shape.n())
+                        .contains(node)) {
+            // A former owner deletes its copy.
+            return;
+        }
+        for (String owner : cluster.members().owners(key.store(), nameOf(key), shape.n())) {
+            SimulatedMachine machine = cluster.machine(owner);
+            // The record must have expired by the clock of each owner.
+            if (machine.clock.jumps() == 0
+                    && DotLedger.visible(key.store(), set)
+                            .asOf(machine.clock.wallMillis(cluster.scheduler().nowNanos()))
+                            .hasValue()) {
+                violated.accept("I5 " + key + ": " + node + " purges " + set + ", which still has a value on " + owner);
+            }
+            if (machine.wipes == 0 && !knows(owner, key, set.context())) {
+                violated.accept(
+                        "I5 " + key + ": purged by " + node + " while the disk of " + owner + " does not have it");
+            }
+        }
+        for (String id : cluster.ids()) {
+            VirtualDisk disk = cluster.machine(id).disk;
+            if (hasOlderHint(disk.shown(KeySpace.HINTS, key.bytes()), set)
+                    || hasOlderHint(disk.synced(KeySpace.HINTS, key.bytes()), set)) {
+                violated.accept(
+                        "I5 " + key + ": purged by " + node + " while " + id + " has a hint with an older version");
+            }
+        }
+        purges.computeIfAbsent(key.toString(), first -> new ArrayList<>())
+                .add(new Purge(node, cluster.scheduler().nowNanos(), set.context()));
+    }
+
+    private static String nameOf(StoredKey key) {
+        return key.toString().substring(key.store().length() + 1);
+    }
+
+    private boolean knows(String owner, StoredKey key, CausalContext context) {
+        byte[] record = cluster.machine(owner).disk.synced(KeySpace.RECORDS, key.bytes());
+        return record != null
+                        && DotLedger.setIn(record)
+                                .context()
+                                .join(pruning.of(owner, key.toString()))
+                                .covers(context)
+                || hasPurged(owner, key.toString(), context);
+    }
+
+    private static boolean hasOlderHint(byte @Nullable [] hint, VersionSet purged) {
+        return hint != null
+                && HintChecker.parse(hint).set().versions().stream()
+                        .anyMatch(version -> purged.context().contains(version.dot()));
+    }
+
+    private void checkNotRestored(String node, KeySpace space, StoredKey key, VersionSet set) {
+        SimulatedMachine machine = cluster.machine(node);
+        // Versions that an old copy of a disk contains may stay there, but must not spread.
+        byte[] shown = machine.wipes == 0 ? null : machine.disk.shown(space, key.bytes());
+        List<Version> before = shown == null ? List.of() : setIn(space, shown).versions();
+        for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
+            for (Version version : set.versions()) {
+                if (!version.isTombstone() && purge.context().contains(version.dot()) && !before.contains(version)) {
+                    violated.accept("I5 " + key + ": " + version + " was purged by " + purge.node() + ", and " + node
+                            + " stores it again" + (space == KeySpace.HINTS ? " as a hint" : ""));
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether a node has purged a record whose context covers this one. Where members change, a later owner may
+     * never have received a record that the earlier ones have purged.
+     */
+    boolean hasPurged(String node, String key, CausalContext context) {
+        boolean mayBeLater = cluster.members().hasBegun();
+        return purges.getOrDefault(key, List.of()).stream()
+                .anyMatch(purge -> (mayBeLater || purge.node().equals(node))
+                        && purge.context().covers(context));
+    }
+
+    /** Passes the time and causal context of each purge of a key. */
+    void forEach(String key, BiConsumer<Long, CausalContext> action) {
+        purges.getOrDefault(key, List.of()).forEach(purge -> action.accept(purge.atNanos(), purge.context()));
+    }
+
+    /** Returns the number of purged records, on all disks together. */
+    int count() {
+        return purges.values().stream().mapToInt(List::size).sum();
+    }
+}

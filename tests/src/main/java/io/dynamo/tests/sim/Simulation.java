@@ -1,0 +1,182 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.testkit.internal.FaultKind;
+import io.dynamo.testkit.internal.SimulatedSettings;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.History;
+import io.dynamo.tests.check.Timeline;
+import io.dynamo.tests.sim.Step.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Simulates a cluster with clients and faults drawn from one seed. Then it ends the faults and checks the history of
+ * the clients and the final state of the replicas.
+ *
+ * <p>Thread: one for each simulation; several may run in parallel.
+ */
+public final class Simulation {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Simulation.class);
+    private static final Duration RUN_LIMIT = Duration.ofMinutes(5);
+    private static final long CLOCK_ROUNDING_NANOS = 2_000;
+
+    private final Plan plan;
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+
+    private Simulation(Plan plan) {
+        this.plan = plan;
+        this.cluster = new VirtualCluster(plan.timingSeed(), plan.profile());
+        this.checker = new InvariantChecker(cluster, plan.profile());
+    }
+
+    /**
+     * The result of one seed.
+     *
+     * @param violations the violated invariants, each text beginning with the name of the invariant; empty if the seed
+     *     passed
+     * @param hash the digest of all delivered frames and all results of clients
+     * @param healedNanos the virtual time at which the faults ended
+     * @param timelines the history of the keys with violations
+     */
+    public record Report(
+            long seed, List<String> violations, String hash, long events, long healedNanos, String timelines) {}
+
+    /**
+     * Returns the names of the predefined profiles.
+     *
+     * @return the names, with the default first
+     */
+    public static List<String> profiles() {
+        return Profiles.NAMES;
+    }
+
+    /**
+     * Simulates one seed with a predefined profile.
+     *
+     * @param seed the seed of all random decisions
+     */
+    public static Report run(long seed, String profile) {
+        return run(seed, Profiles.named(profile, seed));
+    }
+
+    /**
+     * Simulates one seed with a custom profile.
+     *
+     * @param seed the seed of all random decisions
+     */
+    public static Report run(long seed, SimulationProfile profile) {
+        return run(Plan.draw(seed, profile));
+    }
+
+    static Report run(Plan plan) {
+        try {
+            return new Simulation(plan).run();
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "seed {}: the simulation failed with an exception; report it as a bug of the simulator",
+                    plan.seed(),
+                    e);
+            return new Report(plan.seed(), List.of("THREW " + e), "", 0, plan.endNanos(), "");
+        }
+    }
+
+    private Report run() {
+        promise();
+        if (!cluster.settle() && isNetworkCalm()) {
+            checker.violated("START the cluster did not become ready");
+        }
+        Nemesis nemesis = new Nemesis(cluster, checker.history, plan);
+        List<SimulatedClient> clients = new ArrayList<>();
+        for (int i = 0; i < plan.profile().workload().clients(); i++) {
+            clients.add(new SimulatedClient(cluster, checker, "client-" + i, plan.operationsOf(i)));
+        }
+        clients.forEach(SimulatedClient::start);
+        nemesis.start();
+        if (!cluster.runUntil(() -> clients.stream().allMatch(SimulatedClient::isDone), RUN_LIMIT)) {
+            checker.violated("SLOW the clients were not done after " + RUN_LIMIT);
+        }
+        cluster.run(Duration.ofNanos(
+                Math.max(0, plan.endNanos() - cluster.scheduler().nowNanos())));
+        long healedNanos = cluster.scheduler().nowNanos();
+        nemesis.stop();
+        promiseClocks(healedNanos);
+        if (plan.profile().equals(SimulationProfile.calm()) && checker.failures > 0) {
+            checker.violated("CALM " + checker.failures + " operations failed without any fault");
+        }
+        new ConvergencePhase(cluster, checker, plan).run();
+        List<String> violations = checker.judge();
+        return new Report(
+                plan.seed(), violations, cluster.traceHash(), cluster.events(), healedNanos, timelines(violations));
+    }
+
+    /**
+     * Returns whether the cluster must become ready. With a very bad network, all links may never be up at the same
+     * time.
+     */
+    private boolean isNetworkCalm() {
+        return plan.profile().network().equals(SimulationProfile.calm().network());
+    }
+
+    /** Without jumps, the wall clocks of two machines differ by their first errors and by their drift until now. */
+    private void promiseClocks(long nowNanos) {
+        SimulationProfile.Clocks clocks = plan.profile().clocks();
+        Set<FaultKind> kinds = plan.profile().faults().kinds();
+        if (!kinds.contains(FaultKind.CLOCK_JUMP) && !kinds.contains(FaultKind.CLOCK_STROBE)) {
+            long driftNanos = nowNanos / 1_000_000 * clocks.driftPpmMax();
+            checker.history.clocksDifferBy(2 * (clocks.skewMax().toNanos() + driftNanos) + CLOCK_ROUNDING_NANOS);
+        }
+    }
+
+    private void promise() {
+        SimulationProfile.Shape shape = plan.profile().shape();
+        // Where members change, each event names only those nodes that were owners then.
+        boolean isGrowing = !Collections.disjoint(plan.profile().faults().kinds(), FaultKind.OF_MEMBERS);
+        if (isGrowing) {
+            cluster.members().begin();
+        }
+        for (String name : keys(plan)) {
+            String store = name.substring(0, name.indexOf('/'));
+            checker.history.promise(
+                    name,
+                    new History.Rules(
+                            shape.n(),
+                            shape.r(),
+                            shape.w(),
+                            store.equals(VirtualCluster.LWW_STORE),
+                            isGrowing
+                                    ? SimulatedSettings.everyId()
+                                    : cluster.members().owners(store, name.substring(store.length() + 1), shape.n())));
+        }
+    }
+
+    /** Returns the keys that a plan's operations use, as {@code store/key}. */
+    static SortedSet<String> keys(Plan plan) {
+        TreeSet<String> keys = new TreeSet<>();
+        for (Step step : plan.steps()) {
+            if (step instanceof Operation operation) {
+                keys.add(operation.store() + "/" + operation.key());
+            }
+        }
+        return keys;
+    }
+
+    private String timelines(List<String> violations) {
+        StringBuilder text = new StringBuilder();
+        for (String key : keys(plan)) {
+            if (violations.stream().anyMatch(violation -> violation.contains(key + ":"))) {
+                text.append(Timeline.of(checker.history, key));
+            }
+        }
+        return text.toString();
+    }
+}

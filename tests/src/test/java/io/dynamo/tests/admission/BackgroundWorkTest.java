@@ -1,0 +1,100 @@
+package io.dynamo.tests.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Context;
+import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.api.admin.BackgroundWorkStatus.Kind;
+import io.dynamo.api.admin.BackgroundWorkStatus.Work;
+import io.dynamo.core.admission.BackgroundThrottle;
+import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Background work is reported, and slows down while requests are slow (Dynamo §6.5). */
+class BackgroundWorkTest {
+
+    private static Work work(TestCluster cluster, String id, Kind kind) {
+        return cluster.node(id).backgroundWork().work().stream()
+                .filter(work -> work.kind() == kind)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Starts three nodes; c is down and has missed the given number of 1 KiB writes through a. */
+    private static TestCluster owing(int keys, String... settings) {
+        TestCluster cluster = TestCluster.of(3, settings);
+        cluster.kill("c");
+        cluster.noticeSilence();
+        for (int i = 0; i < keys; i++) {
+            cluster.text("a").put("k" + i, "x".repeat(1_000), Context.none());
+        }
+        return cluster;
+    }
+
+    @Test
+    void handoff_isReportedAsBackgroundWork() {
+        try (TestCluster cluster = owing(20)) {
+            assertThat(work(cluster, "a", Kind.HANDOFF)).isEqualTo(new Work(Kind.HANDOFF, 0, 20));
+
+            cluster.start("c");
+            cluster.link();
+            cluster.time.run(TestCluster.SECOND);
+
+            assertThat(work(cluster, "a", Kind.HANDOFF)).isEqualTo(new Work(Kind.HANDOFF, 20, 0));
+            BackgroundWorkStatus status = cluster.node("a").backgroundWork();
+            assertThat(status.node()).isEqualTo("a");
+            assertThat(status.rateFraction()).isBetween(BackgroundThrottle.BEGIN, 4 * BackgroundThrottle.BEGIN);
+        }
+    }
+
+    @Test
+    void antiEntropyAndRecovery_areReportedAsBackgroundWork() {
+        try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
+            assertThat(work(cluster, "a", Kind.RECOVERY)).isEqualTo(new Work(Kind.RECOVERY, 8, 0));
+            cluster.network.lose(message -> message.is(CompareTreesRequest.class));
+            cluster.kill("a");
+            cluster.noticeSilence();
+            cluster.changeEngine("a", new TestEngine());
+            cluster.start("a");
+            cluster.link();
+
+            assertThat(work(cluster, "a", Kind.RECOVERY)).isEqualTo(new Work(Kind.RECOVERY, 0, 8));
+            cluster.time.runUntil(
+                    () -> work(cluster, "a", Kind.COMPARISON).left() > 0, TestCluster.SECOND.multipliedBy(2));
+            cluster.network.heal();
+            cluster.time.runUntil(() -> work(cluster, "a", Kind.RECOVERY).left() == 0, Duration.ofSeconds(60));
+            assertThat(work(cluster, "a", Kind.COMPARISON).done()).isGreaterThanOrEqualTo(16);
+        }
+    }
+
+    @Test
+    void slowRequests_throttleHandoff_butDoNotStopIt() {
+        try (TestCluster cluster = owing(1_000, "hints.rate", "100KiB", "background.p99-max", "1ms")) {
+            cluster.network.slow(
+                    message -> message.touches("a"), Duration.ofMillis(2).toNanos());
+            AsyncStore<String> store = cluster.text("a").async();
+            for (int moment = 0; moment < 200; moment++) {
+                cluster.time.after(Duration.ofMillis(100L * moment).toNanos(), () -> {
+                    for (int i = 0; i < 20; i++) {
+                        var unused = store.get("k" + i);
+                    }
+                });
+            }
+            cluster.start("c");
+            cluster.time.run(Duration.ofSeconds(19));
+
+            assertThat(cluster.node("a").backgroundWork().rateFraction()).isLessThan(0.1);
+            assertThat(cluster.node("a").backgroundWork().p99()).isPresent();
+            assertThat(work(cluster, "a", Kind.HANDOFF).left()).isGreaterThan(500);
+            cluster.time.run(Duration.ofSeconds(40));
+            assertThat(work(cluster, "a", Kind.HANDOFF).left()).isZero();
+            assertThat(cluster.node("a").backgroundWork().rateFraction())
+                    .as("what the next work begins with")
+                    .isEqualTo(BackgroundThrottle.BEGIN);
+        }
+    }
+}

@@ -1,0 +1,270 @@
+package io.dynamo.tests.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
+import io.dynamo.testkit.internal.VirtualHosts;
+import io.dynamo.tests.change.DocumentChecker.Fate;
+import io.dynamo.tests.change.DocumentChecker.Write;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Updates and deletes one document through the nodes of a deployment, and shows every read to a {@link DocumentChecker}. */
+final class DocumentLoad {
+    static final String STORE = "documents";
+    static final Duration MESSAGE_LIFETIME = Duration.ofSeconds(5);
+
+    private static final Duration SETTLING_LIMIT = Duration.ofMinutes(8);
+    private static final Option[] ALL_OWNERS = {Option.r(3), Option.pr(3), Option.w(3), Option.pw(3)};
+    private static final Option[] FROM_ALL_OWNERS = {Option.r(3), Option.pr(3)};
+    private static final int RETRIES = 2;
+    private static final int ENOUGH_TO_SETTLE = 17;
+
+    private final VirtualHosts hosts;
+    private final Deployment cluster;
+    private final Random random;
+    private final Set<String> idle;
+    final String key;
+    private final boolean hasDeletes;
+    private final DocumentChecker checker;
+    private Duration restsUntil = Duration.ZERO;
+    private boolean isRunning = true;
+    private int deductions;
+
+    /** Starts the load. It leaves out the nodes that are in {@code idle} at the time. */
+    DocumentLoad(
+            VirtualHosts hosts, Deployment cluster, Random random, Set<String> idle, String key, boolean hasDeletes) {
+        this.idle = idle;
+        this.hosts = hosts;
+        this.cluster = cluster;
+        this.random = random;
+        this.key = key;
+        this.hasDeletes = hasDeletes;
+        this.checker = new DocumentChecker(key, hosts::now, MESSAGE_LIFETIME);
+        tick();
+    }
+
+    /** Starts no write for a time. */
+    void rest(Duration time) {
+        restsUntil = hosts.now().plus(time);
+    }
+
+    void stop() {
+        isRunning = false;
+    }
+
+    private void tick() {
+        if (!isRunning) {
+            return;
+        }
+        if (hosts.now().compareTo(restsUntil) < 0) {
+            hosts.after(restsUntil.minus(hosts.now()), this::tick);
+            return;
+        }
+        List<String> open =
+                cluster.open().stream().filter(id -> !idle.contains(id)).toList();
+        for (int left = open.isEmpty() ? 0 : 1 + random.nextInt(2); left > 0; left--) {
+            Write write = checker.begin(open.get(random.nextInt(open.size())));
+            if (hasDeletes && random.nextInt(20) == 0) {
+                delete(write, random.nextInt(3));
+                // Long enough for the tombstone to be purged.
+                rest(Duration.ofSeconds(random.nextInt(12) == 0 ? 60 + random.nextInt(20) : 0));
+            } else {
+                update(write, old -> Optional.of(change(write, old)));
+            }
+        }
+        hosts.after(Duration.ofMillis(random.nextInt(3_000)), this::tick);
+    }
+
+    private void update(Write write, Function<Document, Optional<Document>> change) {
+        AsyncStore<Document> store = store(write.node);
+        UnaryOperator<Optional<Document>> checked = old -> {
+            checker.read(write, old.orElse(Document.EMPTY));
+            return change.apply(old.orElse(Document.EMPTY));
+        };
+        send(write, RETRIES, Option.w(quorum()), option -> store.update(key, checked, option, Option.r(quorum())));
+    }
+
+    /** Deletes in one of three ways: by an update, with the context of a read, or by the key alone. */
+    private void delete(Write write, int way) {
+        if (way == 0) {
+            update(write, old -> {
+                checker.delete(write);
+                return Optional.empty();
+            });
+            return;
+        }
+        AsyncStore<Document> store = store(write.node);
+        // A second read of all owners sees at least what the first one has seen.
+        Option[] options = way == 1 ? new Option[] {Option.r(quorum())} : FROM_ALL_OWNERS;
+        send(
+                write,
+                0,
+                Option.w(quorum()),
+                option -> store.get(key, options).thenCompose(read -> {
+                    checker.read(write, read.value().orElse(Document.EMPTY));
+                    checker.delete(write);
+                    if (way == 1) {
+                        return store.delete(key, read.context(), option);
+                    }
+                    checker.readsAgain(write);
+                    return store.delete(key, options);
+                }));
+    }
+
+    private void send(Write write, int retries, Option option, Function<Option, CompletionStage<?>> request) {
+        var unused = request.apply(option)
+                // In an event of its own, so that a violation ends the run.
+                .whenComplete((result, thrown) -> hosts.after(Duration.ZERO, () -> {
+                    Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                    if (failure == null) {
+                        checker.end(write, Fate.APPLIED);
+                    } else if (!(failure instanceof DynamoException known)) {
+                        throw failure instanceof AssertionError violation ? violation : new AssertionError(failure);
+                    } else if (known.outcome() == Outcome.NOT_APPLIED) {
+                        checker.end(write, Fate.NOT_APPLIED);
+                    } else if (retries > 0) {
+                        send(write, retries - 1, Option.retryOf(known.writeId().orElseThrow()), request);
+                    } else {
+                        checker.end(write, Fate.UNKNOWN);
+                    }
+                }));
+    }
+
+    private int quorum() {
+        return 1 + random.nextInt(2);
+    }
+
+    private Document change(Write write, Document old) {
+        List<String> elements = old.children("/set");
+        boolean shouldSettle =
+                !elements.isEmpty() && random.nextInt(10) == 0 && !old.needsSettling(old.settledMillis() + 1);
+        Document changed = shouldSettle ? withOldWriters(old) : old;
+        for (String element : elements) {
+            if (random.nextInt(8) == 0) {
+                changed = checker.removeElement(write, changed, Integer.parseInt(element));
+            }
+        }
+        if (random.nextInt(10) == 0) {
+            changed = checker.removeSum(write, changed, Math.max(0, write.number + 1 - random.nextInt(3)));
+        }
+        return checker.update(write, changed);
+    }
+
+    void addOldWriters(String through) {
+        Write write = checker.begin(through);
+        update(
+                write,
+                old -> Optional.of(checker.update(write, old.children("").isEmpty() ? old : withOldWriters(old))));
+    }
+
+    /** Starts an update, which settles the document if that is due. */
+    void settle(String through, Runnable afterRead) {
+        Write write = checker.begin(through);
+        update(write, old -> {
+            afterRead.run();
+            return Optional.of(checker.update(write, old));
+        });
+    }
+
+    /** Adds writers that have come and gone, so that the next update tries to settle. */
+    private Document withOldWriters(Document old) {
+        Document document = Document.EMPTY;
+        for (int i = 0; i < ENOUGH_TO_SETTLE; i++) {
+            document = document.set("/old", "" + i)
+                    .stamp(new WriteId(old.settledMillis(), random.nextLong()), Long.MIN_VALUE, null)
+                    .document();
+        }
+        return Document.RECONCILER.merge(old, document).remove("/old");
+    }
+
+    /** Lets one node remove the sums of another, which leaves entries that only settling can drop. */
+    void leaveDeductions(String adder, String remover) {
+        updateAllOwners(adder, old -> {
+            Document document = old;
+            // More than all other entries, so that the count shows when they are gone.
+            deductions = old.unsettled() + 3 * ENOUGH_TO_SETTLE;
+            for (int i = 0; i < deductions; i++) {
+                document = document.add("/deducted/" + i, 1);
+            }
+            return document;
+        });
+        updateAllOwners(remover, old -> old.remove("/deducted"));
+    }
+
+    /** Waits until the deductions are settled. Only the entries from a clock that was ahead may stay. */
+    void awaitSettling(String through, boolean wasAnyClockAhead) {
+        int allowed = wasAnyClockAhead ? deductions - 1 : ENOUGH_TO_SETTLE;
+        Duration end = hosts.now().plus(SETTLING_LIMIT);
+        while (updateAllOwners(through, old -> old).unsettled() > allowed) {
+            assertThat(hosts.now())
+                    .withFailMessage("%s: not settled after %s", key, SETTLING_LIMIT)
+                    .isLessThan(end);
+            cluster.run(Duration.ofSeconds(10));
+        }
+    }
+
+    /** Checks the document. It must have been settled since the load has stopped, so that the owners have all writes. */
+    void checkResult(String through) {
+        Document document =
+                hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value().orElse(Document.EMPTY);
+        checker.checkComplete(document);
+
+        String bytes = new String(Document.CODEC.encode(document), StandardCharsets.ISO_8859_1);
+        int elements = document.children("/set").size();
+        assertThat(bytes.split("/set/", -1).length - 1)
+                .as("%s: stored elements", key)
+                .isEqualTo(elements);
+        assertThat(bytes.length())
+                .as("%s: bytes", key)
+                .isLessThan(200 + 40 * (elements + document.children("/sums").size() + 2 * document.unsettled()));
+    }
+
+    void checkDeleteBesideUpdate(String deleter, String updater) {
+        Write write = checker.begin(updater);
+        update(write, old -> Optional.of(change(write, old)));
+        delete(checker.begin(deleter), random.nextInt(3));
+        cluster.run(Duration.ofSeconds(1));
+        checkResult(updater);
+    }
+
+    /** Tries for a minute, because the members take some time to notice that links and clocks are right again. */
+    private Document updateAllOwners(String through, UnaryOperator<Document> change) {
+        for (int left = 60; ; left--) {
+            try {
+                return hosts.await(store(through)
+                                .update(key, old -> Optional.of(change.apply(old.orElse(Document.EMPTY))), ALL_OWNERS))
+                        .orElseThrow();
+            } catch (CompletionException e) {
+                if (left == 0 || !(e.getCause() instanceof DynamoException)) {
+                    throw e;
+                }
+                cluster.run(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    private AsyncStore<Document> store(String node) {
+        return cluster.node(node)
+                .store(STORE, Document.CODEC, Document.RECONCILER)
+                .async();
+    }
+
+    @Override
+    public String toString() {
+        return checker.toString();
+    }
+}

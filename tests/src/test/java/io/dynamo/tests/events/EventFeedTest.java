@@ -1,0 +1,154 @@
+package io.dynamo.tests.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.inspect.NodeEvent.EventsLost;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
+import io.dynamo.api.inspect.NodeEvent.RequestDone;
+import io.dynamo.internal.Inspection;
+import io.dynamo.internal.Question;
+import io.dynamo.internal.Question.Batch;
+import io.dynamo.internal.Question.Events;
+import io.dynamo.tests.scripted.TestCluster;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the events that a dashboard fetches from b, through a. */
+class EventFeedTest {
+
+    private final TestCluster cluster = TestCluster.of(3);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private <A> CompletableFuture<A> ask(Question<A> question) {
+        CompletableFuture<A> answer = ((Inspection) cluster.node("a").admin()).ask("b", question);
+        cluster.time.run(Duration.ofMillis(100));
+        return answer;
+    }
+
+    private static Events events(long feed, long received) {
+        return new Events(feed, received, "notes", List.of("k"), true);
+    }
+
+    private Batch fetch(long received) {
+        return ask(events(1, received)).getNow(null);
+    }
+
+    private Context put(String key, String value, Context seen) {
+        return cluster.text("b").put(key, value, seen).context();
+    }
+
+    private static <E> List<E> all(Batch batch, Class<E> type) {
+        return batch.events().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    private static String lastValue(Batch batch) {
+        List<RecordChanged> changes = all(batch, RecordChanged.class);
+        return new String(
+                changes.get(changes.size() - 1)
+                        .record()
+                        .versions()
+                        .get(0)
+                        .value()
+                        .orElseThrow(),
+                StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void read_thatThrowsOnALane_failsItsCallerOnly() {
+        CompletableFuture<?> read = cluster.core("b").read(0, data -> {
+            throw new IllegalArgumentException("unforeseen");
+        });
+        cluster.time.run(Duration.ofMillis(100));
+
+        assertThat(read).isCompletedExceptionally();
+        assertThat(cluster.node("b").health().live()).isTrue();
+    }
+
+    @Test
+    void requests_ofOtherKeys_areNeitherTracedNorSent() {
+        fetch(0);
+        put("k", "one", Context.none());
+        put("other", "two", Context.none());
+        cluster.text("b").get("other", Option.trace());
+        cluster.time.run(TestCluster.SECOND);
+
+        assertThat(all(fetch(1), RequestDone.class))
+                .extracting(RequestDone::key)
+                .containsExactly("k");
+        assertThat(cluster.core("b").events().isTraced("notes/other")).isFalse();
+    }
+
+    @Test
+    void batch_thatWasLost_isSentAgain() {
+        fetch(0);
+        put("k", "x".repeat(100_000), Context.none());
+        fetch(1);
+
+        assertThat(lastValue(fetch(1))).isEqualTo("(100000 bytes)");
+        assertThat(all(fetch(2), RecordChanged.class)).isEmpty();
+    }
+
+    @Test
+    void slowDashboard_losesEvents_isToldSo_andGetsTheCurrentRecord() {
+        fetch(0);
+        Context seen = Context.none();
+        for (int i = 0; i < 50; i++) {
+            seen = put("k", i + "x".repeat(10_000), seen);
+        }
+
+        Batch full = fetch(1);
+        assertThat(events(1, 1).writeAnswer(full).length).isBetween(128 << 10, 140 << 10);
+        assertThat(all(full, EventsLost.class)).singleElement().matches(lost -> lost.count() >= 37);
+        assertThat(lastValue(fetch(2))).startsWith("49x");
+    }
+
+    @Test
+    void feeds_areLimited_andEndWhenTheirDashboardsAreGone() {
+        for (int feed = 0; feed < 32; feed++) {
+            assertThat(ask(events(feed, 0))).isCompleted();
+        }
+        assertThatThrownBy(() -> ask(events(32, 0)).getNow(null)).hasMessageContaining("32 pages");
+
+        cluster.time.run(Duration.ofSeconds(11));
+
+        assertThat(cluster.core("b").events().isHeard(RequestDone.class)).isFalse();
+        assertThat(fetch(1).number()).as("a new feed").isEqualTo(1);
+    }
+
+    @Test
+    void feed_withWatchedKeys_isNotGivenToAQuestionThatNeedsNoRight() {
+        assertThat(ask(new Events(1, 0, "notes", List.of("k"), false))).isCompleted();
+
+        assertThat(ask(new Events(1, 1, "notes", List.of(), false))).isCompletedExceptionally();
+    }
+
+    @Test
+    void comparison_showsNoTreeOfAnotherStore() {
+        Events withoutRights = new Events(2, 1, "notes", List.of(), false);
+        ask(withoutRights);
+        fetch(0);
+        List<String> path = List.of("notes/root", "wages/root", "wages/3");
+        cluster.core("b")
+                .events()
+                .emit(ReplicasCompared.class, (node, at) -> new ReplicasCompared(node, at, 0, "c", 1, path, 1));
+
+        assertThat(all(fetch(1), ReplicasCompared.class))
+                .flatMap(ReplicasCompared::path)
+                .containsExactly("notes/root", "hidden");
+        assertThat(all(ask(withoutRights).getNow(null), ReplicasCompared.class))
+                .flatMap(ReplicasCompared::path)
+                .containsExactly("hidden");
+    }
+}

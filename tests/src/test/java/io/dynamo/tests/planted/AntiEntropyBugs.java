@@ -1,0 +1,33 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in Merkle trees and their exchange. */
+final class AntiEntropyBugs {
+
+    private AntiEntropyBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a digest omits the causal context")
+                    .in(
+                            "Digest",
+                            "VersionSetCodec.encodeCausality(set)",
+                            "VersionSetCodec.encodeCausality(VersionSet.of("
+                                    + "io.dynamo.core.versioning.CausalContext.EMPTY, set.versions()))")
+                    .breaks("I4")
+                    .inProfile("repair")
+                    .failsTest("ExchangeTest", "records_thatDifferOnlyInTheirContexts_becomeEqual"),
+            PlantedBug.named("Merkle trees are not rebuilt after a failed commit")
+                    .in("PartitionTrees", "if (hasFailed) {", "if (hasFailed && key == null) {")
+                    .breaks("I4")
+                    .inProfile("repair")
+                    .failsTest("ExchangeTest", "failedCommit_isRepairedByTheNextExchange"),
+            PlantedBug.named("an exchange pulls records but never pushes them")
+                    .in(
+                            "TreeRequestHandler",
+                            "boolean wanted = lacks(set, request.known());",
+                            "boolean wanted = false;")
+                    .breaks("I4")
+                    .inProfile("repair")
+                    .failsTest("ExchangeTest", "responderBehind_getsTheMissingRecords_andSendsNone"));
+}

@@ -1,0 +1,55 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in the delivery of hints and missed writes. */
+final class HandoffBugs {
+
+    private HandoffBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a hint is deleted when it is sent")
+                    .in("Handoff", "open.add(request);", """
+                        open.add(request);
+                        if (!delivery.item().isMissedWrite()) {
+                            pending.handedOver(delivery.item(), delivery.target().id());
+                        }
+                        """)
+                    .breaks("HINT", "I1", "I6", "I8")
+                    .inProfile("fallbacks"),
+            PlantedBug.named("a hint is deleted although it changed during its delivery")
+                    .in("PendingHandoffs", " || !record.set().equals(sent)", "")
+                    .breaks("HINT", "I1", "I6", "I8")
+                    .inProfile("fallbacks")
+                    .failsTest("HandoffTest", "writeDuringDelivery_isKeptAndDeliveredLater"),
+            PlantedBug.named("a hint is deleted when the first of its targets has it")
+                    .in("PendingHandoffs", "record.hint().without(target)", "Hint.NONE")
+                    .breaks("HINT", "I1", "I6", "I8")
+                    .inProfile("fallbacks")
+                    .failsTest("HandoffTest", "hintWithTwoTargets_isDeletedWhenBothHaveIt"),
+            PlantedBug.named("hints are not delivered after a restart")
+                    .in("PendingHandoffs", "hints.mayBeIn(partition);", "")
+                    .breaks("HEAL", "I8")
+                    .inProfile("fallbacks")
+                    .failsTest("HandoffTest", "hint_survivesRestartOfItsFallback"),
+            PlantedBug.named("missed writes are not recorded")
+                    .in("WriteRequest", "if (!missed.isEmpty()) {", "if (missed.size() > 9) {")
+                    .breaks("I4")
+                    .inProfile("missed-writes")
+                    .failsTest("MissedWritesTest", "missedWrite_isDeliveredWhenItsOwnerReturns"),
+            PlantedBug.named("a missed write counts as delivered when it is sent")
+                    .in("Handoff", "open.add(request);", """
+                        open.add(request);
+                        if (delivery.item().isMissedWrite()) {
+                            pending.handedOver(delivery.item(), delivery.target().id());
+                        }
+                        """)
+                    .breaks("I4")
+                    .inProfile("missed-writes")
+                    .failsTest("MissedWritesTest", "lostAcknowledgement_leavesTheMissedWrite"),
+            PlantedBug.named("a missed write counts as delivered although its record has changed")
+                    .in("PendingHandoffs", "replica.look(sent.key()).set().equals(sent.set()) && ", "")
+                    .breaks("I4")
+                    .inProfile("missed-writes")
+                    .failsTest("MissedWritesTest", "writeDuringTheHandoff_staysAMissedWrite"));
+}

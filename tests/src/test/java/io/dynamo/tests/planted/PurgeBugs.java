@@ -1,0 +1,56 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in the purge of tombstones and the pruning of version vectors. */
+final class PurgeBugs {
+
+    private PurgeBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a vote to purge is answered before it is synced")
+                    .in("Tombstones", "batch.raiseTo(Durability.SYNC);", "")
+                    .breaks("I5")
+                    .inProfile("deletes")
+                    .failsTest("PurgeTest", "vote_isSynced"),
+            PlantedBug.named("a purge removes a record that has changed since the vote")
+                    .in("Tombstones", "record.digest(one.key()).equals(one.digest())", "true")
+                    .in("Tombstones", "isDue(one.key(), record)", "true")
+                    .breaks("I1", "I5", "I6")
+                    .inProfile("deletes")
+                    .failsTest("PurgeTest", "writeBeforeTheOrder_isKept"),
+            PlantedBug.named("an expiring value is dropped before it expires")
+                    .in("ExpiringValues", "first = Math.min(first, version.expiresAtMillis());", "first = 1;")
+                    .in("ExpiringValues", "record.asOf(nowMillis)", "record.asOf(Long.MAX_VALUE)")
+                    .breaks("I1", "I5", "I6")
+                    .inProfile("expiry")
+                    .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry"),
+            PlantedBug.named("pruning restarts the counter of an actor that is in use")
+                    .in(
+                            "ObsoleteEntries",
+                            "EndedIncarnations.endedBefore(set.context(), nowMillis - policy.millis())",
+                            "set.context()")
+                    .in("ObsoleteEntries", "actors.stream().noneMatch(current::drew)", "true")
+                    .in("StoredRecord", "current != null && current.drew(actor)", "false")
+                    .in("StoredRecord", "own != null && rest.context().highest(own) == 0 ? null : own", "own")
+                    .breaks("I9")
+                    .inProfile("deletes")
+                    .failsTest("VectorPruningTest", "entryOfARunningNode_withoutALiveVersion_keepsItsCounter"),
+            PlantedBug.named("the entry of a live version is pruned")
+                    .in("ObsoleteEntries", ".only(actor -> !set.hasLiveOf(actor))", "")
+                    .in("ObsoleteEntries", ".filter(actor -> !set.hasLiveOf(actor))", "")
+                    .in("VersionSet", "hasLiveOf(actor) || stays.test(actor)", "stays.test(actor)")
+                    .breaks("I1", "I3", "I5", "I6", "BROKEN", "THREW")
+                    .inProfile("deletes")
+                    .failsTest("VectorPruningTest", "entryOfALiveVersion_stays"),
+            PlantedBug.named("entries are pruned while their writes may still be repeated")
+                    .in("ObsoleteEntries", "nowMillis - policy.millis()", "nowMillis")
+                    .in(
+                            "ObsoleteEntries",
+                            "sorted.get(policy.entries() - 1) + policy.millis()",
+                            "sorted.get(policy.entries() - 1)")
+                    .breaks("I3")
+                    .inProfile("deletes")
+                    .failsTest(
+                            "VectorPruningTest", "entriesOfEndedIncarnations_arePrunedOnEveryOwner_onlyWhenOldEnough"));
+}

@@ -1,0 +1,54 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in the recovery from a lost or restored disk. */
+final class RecoveryBugs {
+
+    private RecoveryBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a recovering node answers reads")
+                    .in(
+                            "ReplicaRequestHandler",
+                            "boolean isRecovering = services.isRecovering(store, partition);",
+                            "boolean isRecovering = false;")
+                    .breaks("I6")
+                    .inProfile("returns")
+                    .failsTest("DiskLossRecoveryTest", "wipedNode_acceptsWrites_andRefusesReadsUntilRecovered"),
+            PlantedBug.named("a recovering node copies from only one owner")
+                    .in(
+                            "PartitionRecovery",
+                            "stopAwaiting(partition, with.peer());",
+                            "List.copyOf(others(partition)).forEach(any -> stopAwaiting(partition, any));")
+                    .breaks("I1", "I6")
+                    .inProfile("returns")
+                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner"),
+            PlantedBug.named("a failed exchange counts towards recovery")
+                    .in(
+                            "ExchangeResult",
+                            "return state == State.EQUAL || state == State.COMPLETE || state == State.TAKEN;",
+                            "return true;")
+                    .breaks("I1", "I6")
+                    .inProfile("returns")
+                    .failsTest("DiskLossRecoveryTest", "recovery_whileExchangesWithOneOwnerFail_waitsForThatOwner"),
+            PlantedBug.named("a crash ends the recovery")
+                    .in("RecoveryState", "put(next.bytes())", "put(Progress.DONE.bytes())")
+                    .breaks("I1", "I6")
+                    .inProfile("returns")
+                    .failsTest("DiskLossRecoveryTest", "crashDuringRecovery_nodeRestartsAsRecovering"),
+            PlantedBug.named("a rollback that the engine has detected is ignored")
+                    .in(
+                            "RolledBackStorage",
+                            "String found = engine.detectedRollback().orElse(\"\");",
+                            "engine.acknowledgeRollback(); String found = \"\";")
+                    .in("DirectoryHighWaterMarks", "known == null", "true")
+                    .breaks("I1", "I6")
+                    .inProfile("disks")
+                    .failsTest("RestoredDirectoryTest", "rolledBackDisk_refusesReads_untilRecovered"),
+            PlantedBug.named("members do not recognise an old copy of a data directory")
+                    .in("DirectoryHighWaterMarks", "known == null", "true")
+                    .breaks("I1", "I5", "I6")
+                    .inProfile("returns")
+                    .failsTest("RestoredDirectoryTest", "restoredCopy_isDetectedByPeers_andRecovers"));
+}

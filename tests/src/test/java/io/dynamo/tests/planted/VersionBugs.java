@@ -1,0 +1,96 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in dots, merging, last write wins and expiry. */
+final class VersionBugs {
+
+    private VersionBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("an actor is used again after a restart")
+                    .in("Replica", "own == null || !incarnation.drew(own) || record", "own == null || record")
+                    .breaks("I9")
+                    .inProfile("swarm")
+                    .failsTest("MintingTest", "restartedNode_neverReusesAnActor"),
+            PlantedBug.named("two starts of a node within ten seconds share an incarnation")
+                    .in(
+                            "IncarnationStore",
+                            "Incarnation.of(Math.max(runtime.wallMillis(), last + 1), directory, random.nextLong())",
+                            "Incarnation.of(Math.max(runtime.wallMillis(), last + 1) / 10_000 * 10_000, directory, 0)")
+                    .breaks("I9")
+                    .inProfile("swarm")
+                    .failsTest("MintingTest", "cleanStop_nextStartStillDrawsANewIncarnation"),
+            PlantedBug.named("a failed commit does not end the incarnation")
+                    .in("Replica", "incarnations.end(failure);", "")
+                    .breaks("I9")
+                    .inProfile("disks")
+                    .failsTest("MintingTest", "failedCommit_endsTheIncarnation_andNothingUnsavedIsAcknowledged"),
+            PlantedBug.named("a merge keeps only one of the siblings that both sides hold")
+                    .in("VersionSet", "kept.add(versions[i++]);", """
+                        if (kept.isEmpty()) {
+                            kept.add(versions[i]);
+                        }
+                        i++;
+                        """)
+                    .breaks("I1", "I6")
+                    .inProfile("swarm"),
+            PlantedBug.named("a blind put replaces the versions of its coordinator")
+                    .in("WriteRequest", "mint(key, withRemains(),", """
+        mint(key, new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
+                command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt()),
+        """)
+                    .breaks("I1", "I6")
+                    .inProfile("swarm")
+                    .failsTest("ContextTest", "blindPut_becomesASiblingOfExistingValues"),
+            PlantedBug.named("a version vector is truncated to three entries")
+                    .in("Truncation", "if (after.context().entries() <= entriesMax) {", """
+                        if (after.context().entries() > 3) {
+                            return excess(after, 3, actor -> true);
+                        }
+                        if (after.context().entries() <= entriesMax) {
+                        """)
+                    .breaks("I3")
+                    .inProfile("swarm")
+                    .failsTest("MintingTest", "restartedNode_neverReusesAnActor"),
+            PlantedBug.named("a last-write-wins read returns the last response")
+                    .in(
+                            "ReadRequest",
+                            "merged = merged.merge(set);",
+                            "merged = store.lastWriteOnly() ? set : merged.merge(set);")
+                    .breaks("I6")
+                    .inProfile("swarm")
+                    .failsTest("LastWriteWinsTest", "lww_staleReplicaRespondsLast_readReturnsTheWinner"),
+            PlantedBug.named("a last-write-wins replica keeps only the winner")
+                    .in(
+                            "Replica",
+                            "record.merge(received)",
+                            "record.merge(store.lastWriteOnly()"
+                                    + " ? record.set().merge(received).lastWriteOnly() : received)")
+                    .breaks("I1", "I4", "I6", "I12")
+                    .inProfile("clocks")
+                    .failsTest("LastWriteWinsTest", "lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives"),
+            PlantedBug.named("an expired winner uncovers the version that lost")
+                    .in("NodeByteStore", "read.set().lastWriteOnly()", """
+                        VersionSet.of(read.set().context(), read.set().versions().stream()
+                                .filter(one -> !one.isExpiredAt(node.runtime().wallMillis()))
+                                .toList()).lastWriteOnly()
+                        """)
+                    .breaks("I12")
+                    .inProfile("expiry")
+                    .failsTest("ExpiryTest", "lastWriteWins_expiredWinner_staysTheWinner"),
+            PlantedBug.named("an expired value is read until it is overwritten")
+                    .in("NodeByteStore", "visible.asOf(node.runtime().wallMillis())", "visible")
+                    .breaks("I5")
+                    .inProfile("expiry"),
+            PlantedBug.named("a replica extends the lifetime of a version that it stores")
+                    .in("Replica", "record.merge(received)", """
+                        record.merge(VersionSet.of(received.context(), received.versions().stream()
+                                .map(one -> one.expiresAtMillis() == 0 ? one : new Version(
+                                        one.dot(), one.timestamp(), one.expiresAtMillis() + 1_000, one.writeId(), one.value()))
+                                .toList()))
+                        """)
+                    .breaks("I9")
+                    .inProfile("expiry")
+                    .failsTest("ExpiryTest", "expiry_isSetByTheCoordinator_andReplicatedUnchanged"));
+}

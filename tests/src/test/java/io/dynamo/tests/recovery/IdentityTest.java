@@ -1,0 +1,369 @@
+package io.dynamo.tests.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.LocalCluster;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.wire.MembershipProtocol.Handshake;
+import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
+import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageException;
+import io.dynamo.spi.WriteBatch;
+import io.dynamo.tests.scripted.ForgottenPlacement;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
+import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A node refuses a data directory of another node or cluster, and members refuse nodes of another cluster or
+ * configuration (traps T3, T5).
+ */
+class IdentityTest {
+
+    private static void assertRefused(TestCluster cluster, String name, String before, String now) {
+        assertThatThrownBy(() -> cluster.start("a", name, now))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining(name + " = " + now)
+                .hasMessageContaining("has " + before);
+    }
+
+    @Test
+    void changedClusterNameOrPartitions_areRefusedWithBothValues() {
+        try (TestCluster cluster = TestCluster.of(1, "cluster.name", "shop", "cluster.partitions", "64")) {
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.kill("a");
+
+            assertRefused(cluster, "cluster.name", "shop", "market");
+            assertRefused(cluster, "cluster.partitions", "64", "32");
+            cluster.start("a");
+            assertThat(cluster.text("a").get("k").value()).contains("one");
+        }
+    }
+
+    /** Other members mean other owners, and the data would not follow. */
+    @Test
+    void changedPresetMembers_areRefusedWithBothLists_untilRestored() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.text("a").put("k", "one", Context.none(), Option.w(3));
+            cluster.kill("a");
+
+            cluster.setZones("", "east", "");
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("another placement")
+                    .hasMessageContaining("members = a, b zone east, c is configured, the data directory has a, b, c")
+                    .hasMessageContaining("restore the setting on all nodes");
+
+            cluster.setZones("", "", "");
+            cluster.start("a");
+            cluster.link();
+            assertThat(cluster.text("a").get("k").value()).contains("one");
+        }
+    }
+
+    /** A larger N also means other owners: two new ones would outvote the one that has the data. */
+    @Test
+    void changedDefaultN_refusesTheStart_andThatOfAStoreOnlyItsOpening() {
+        try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1")) {
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.text("a").put(cluster.keyOn("a", 1), "one", Context.none());
+            cluster.kill("a");
+
+            assertThatThrownBy(() -> cluster.start("a", "quorum.n", "2"))
+                    .hasMessageContaining("quorum.n = 2 is configured, the data directory has 3");
+            cluster.start("a", "stores.notes.n", "3");
+            assertThatThrownBy(() -> cluster.text("a"))
+                    .hasMessageContaining("stores.notes.n = 3 is configured, but the cluster has defined 1");
+        }
+    }
+
+    @Test
+    void directoryWithoutAPlacement_storesTheCurrentOne() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.kill("a");
+            byte[] identity = cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key());
+            cluster.engine("a").forgetPlacement();
+
+            cluster.start("a");
+
+            assertThat(cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key()))
+                    .isEqualTo(identity);
+        }
+    }
+
+    @Test
+    void changedHash_isRefusedWithBothValues() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.text("a").put("k", "one", Context.none());
+            cluster.kill("a");
+            // There is only one hash function, so the directory is edited by hand.
+            changeIdentity(cluster, "ring.hash=md5", "ring.hash=sha1");
+
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("ring.hash = md5 is configured, the data directory has sha1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 99})
+    void directoryOfAnotherFormat_isRefusedWithBothValues(int format) {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            cluster.kill("a");
+            changeIdentity(cluster, "format=2", "format=" + format);
+
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("the data directory has format " + format
+                            + "; allowed: 2. Start the version that wrote it");
+        }
+    }
+
+    private static void changeIdentity(TestCluster cluster, String from, String to) {
+        byte[] key = MetaKey.IDENTITY.bytes();
+        String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
+        byte[] other = identity.replace(from, to).getBytes(StandardCharsets.UTF_8);
+        cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});
+    }
+
+    @Test
+    void changedNodeId_isRefusedWithBothValues() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.kill("a", "b");
+            cluster.changeEngine("a", cluster.engine("b"));
+
+            assertThatThrownBy(() -> cluster.start("a"))
+                    .isInstanceOf(StorageException.class)
+                    .hasMessageContaining("node.id = a is configured, the data directory has b");
+        }
+    }
+
+    @Test
+    void fatalAnswer_toAnEarlierIncarnation_isIgnored() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            TestEngine old = cluster.engine("a");
+            cluster.kill("a");
+            TestEngine present = new TestEngine();
+            cluster.changeEngine("a", present);
+            cluster.start("a");
+            cluster.link();
+            cluster.kill("a");
+            cluster.changeEngine("a", old);
+            cluster.start("a");
+            cluster.time.run(Duration.ofSeconds(2));
+            Sent fatal = lastAnswer(cluster, "a", HandshakeResponse::fatal);
+            cluster.kill("a");
+            cluster.changeEngine("a", present);
+            cluster.start("a");
+            cluster.link();
+
+            cluster.network.repeat(fatal);
+            cluster.time.run(Duration.ofMillis(1));
+
+            assertThat(cluster.node("a").health().live()).isTrue();
+            assertThat(cluster.node("a").health().missing()).isEmpty();
+        }
+    }
+
+    @Test
+    void anyAnswer_toAnEarlierIncarnation_isIgnored() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.time.run(Duration.ofSeconds(2));
+            Sent accepted = lastAnswer(cluster, "a", HandshakeResponse::accepted);
+            cluster.kill("a");
+            cluster.network.lose(message -> message.touches("b"));
+            cluster.start("a");
+
+            cluster.network.repeat(accepted);
+            cluster.time.run(Duration.ofSeconds(1));
+
+            assertThat(cluster.node("a").health().missing()).containsExactly("b");
+        }
+    }
+
+    @Test
+    void refusal_toAnEarlierIncarnation_keepsTheLink() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.kill("a");
+            cluster.start("a", "limits.value", "2MiB");
+            cluster.time.run(Duration.ofSeconds(2));
+            Sent refusal = lastAnswer(cluster, "a", answer -> !answer.accepted());
+            cluster.restart("a");
+
+            cluster.network.repeat(refusal);
+            cluster.time.run(Duration.ofMillis(1));
+
+            assertThat(cluster.node("a").health().missing()).isEmpty();
+        }
+    }
+
+    @Test
+    void lateHeartbeatOfAnEarlierIncarnation_keepsTheCurrentLink() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            Sent old = cluster.network.sent(Handshake.class).stream()
+                    .filter(sent -> sent.to().equals("a"))
+                    .reduce((first, second) -> second)
+                    .orElseThrow();
+            cluster.restart("b");
+            assertThat(cluster.node("a").health().missing()).isEmpty();
+
+            cluster.network.repeat(old);
+            cluster.time.run(Duration.ofMillis(1));
+
+            cluster.text("a").put("k", "v", Context.none(), Option.w(2));
+            assertThat(cluster.text("b").get("k", Option.r(2)).siblings()).containsExactly("v");
+        }
+    }
+
+    @Test
+    void lateAnswerToAnOlderHeartbeat_keepsTheCurrentLink() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            Sent old = lastAnswer(cluster, "a", HandshakeResponse::accepted);
+            cluster.restart("b");
+
+            cluster.network.repeat(old);
+            cluster.time.run(Duration.ofMillis(1));
+
+            cluster.text("a").put("k", "v", Context.none(), Option.w(2));
+            assertThat(cluster.text("b").get("k", Option.r(2)).siblings()).containsExactly("v");
+        }
+    }
+
+    private static Sent lastAnswer(TestCluster cluster, String to, Predicate<HandshakeResponse> which) {
+        List<Sent> answers = cluster.network.sent(HandshakeResponse.class).stream()
+                .filter(sent -> sent.to().equals(to) && which.test((HandshakeResponse) sent.message()))
+                .toList();
+        assertThat(answers).isNotEmpty();
+        return answers.get(answers.size() - 1);
+    }
+
+    @Test
+    void duplicateNodeId_isRefused() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.text("a").put("k", "one", Context.none(), Option.w(3));
+            // A node with its own directory takes over the address of a running node.
+            cluster.changeEngine("b", new TestEngine());
+            cluster.start("b");
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(cluster.node("b").health().live())
+                    .as("the other may end")
+                    .isTrue();
+            assertThat(cluster.node("b").health().missing()).containsExactly("a", "c");
+            assertThat(cluster.node("b").health().problem()).contains("may still be in use");
+            assertThat(cluster.node("a").health().problem()).contains("b: ");
+        }
+    }
+
+    @Test
+    void unreadableStorage_endsTheLinksButNotTheNode() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.engine("b").failsReads = true;
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(cluster.node("a").health().problem()).contains("b: ", "a bad block");
+            cluster.engine("b").failsReads = false;
+            cluster.link();
+            assertThat(cluster.node("b").health().ready()).isTrue();
+        }
+    }
+
+    @Test
+    void differentConfiguration_isRefusedByName() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.kill("c");
+            cluster.start("c", "limits.value", "2MiB");
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(cluster.node("c").health().ready()).isFalse();
+            for (String node : new String[] {"a", "c"}) {
+                assertThat(cluster.node(node).health().problem()).contains("limits.value = ", "1048576", "2097152");
+            }
+            assertThat(cluster.node("a").health().serving()).as("a and b go on").isTrue();
+            cluster.text("a").put("k", "one", Context.none());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "quorum.n, 1",
+        "cluster.partitions, 64",
+        "limits.key, 2KiB",
+        "limits.value, 2MiB",
+        "limits.record, 8MiB",
+        "limits.siblings-max, 200",
+    })
+    void differentSharedSetting_isRefusedByName(String name, String value) {
+        try (TestCluster cluster = TestCluster.unstarted(2)) {
+            cluster.start("a");
+            cluster.start("b", name, value);
+            cluster.time.run(Duration.ofSeconds(5));
+
+            for (String node : new String[] {"a", "b"}) {
+                assertThat(cluster.node(node).health().problem()).as(node).contains(name + " = ");
+                assertThat(cluster.node(node).health().missing()).as(node).hasSize(1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stores.notes.r, 1", "stores.notes.w, 1", "request.timeout, 2s", "limits.in-flight, 50"})
+    void localSetting_isNotCompared(String name, String value) {
+        try (TestCluster cluster = TestCluster.unstarted(2, "stores.notes.n", "2")) {
+            cluster.start("a");
+            cluster.start("b", name, value);
+            cluster.link();
+            assertThat(cluster.node("a").health().problem()).isEmpty();
+        }
+    }
+
+    @Test
+    void nodeOfAnotherCluster_isRefusedByName() {
+        try (TestCluster cluster = TestCluster.unstarted(2)) {
+            cluster.start("a", "cluster.name", "shop");
+            cluster.start("b", "cluster.name", "market");
+            cluster.time.run(Duration.ofSeconds(5));
+
+            assertThat(cluster.node("a").health().problem())
+                    .contains("node b of cluster market has answered, but this is shop");
+            assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), Option.w(2)))
+                    .isInstanceOfSatisfying(
+                            DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+        }
+    }
+
+    @Test
+    void twoClustersInOneJvm_doNotMeet() {
+        try (LocalCluster one = DynamoNode.local(2);
+                LocalCluster two = DynamoNode.local(2, DynamoConfig.empty().with("cluster.partitions", 64))) {
+            Store<String> inOne = one.node("a").store("notes", TestCluster.TEXT, Reconciler.siblings());
+            Store<String> inTwo = two.node("b").store("notes", TestCluster.TEXT, Reconciler.siblings());
+
+            inOne.put("k", "one", Context.none(), Option.w(2));
+
+            assertThat(inTwo.get("k", Option.r(2)).value()).isEmpty();
+            assertThat(one.node("b").health().missing()).isEmpty();
+            assertThat(two.node("a").health().missing()).isEmpty();
+            two.kill("a");
+            assertThat(inOne.get("k", Option.r(2)).value()).contains("one");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.dynamo.tests.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Context;
+import io.dynamo.core.wire.MerkleProtocol.CompareRecordRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A write that a node has lost has two copies again before any node is ready. Regular anti-entropy is off. */
+class RedundancyTest {
+
+    private static final String KEY = "k";
+    private static final Duration A_WHILE = Duration.ofSeconds(30);
+
+    private final TestCluster cluster = TestCluster.of(4, "quorum.n", "2", "cluster.partitions", "8");
+    private final String owner = cluster.preferenceList(KEY).get(0);
+    private final String otherOwner = cluster.preferenceList(KEY).get(1);
+    private final String fallback = cluster.preferenceList(KEY).get(2);
+
+    /** The other owner misses the write, but keeps its links. */
+    @BeforeEach
+    void writeToOneOwnerAndAFallback() {
+        cluster.network.lose(message -> message.touches(otherOwner)
+                && (message.is(PutReplicaRequest.class) || message.is(CompareRecordRequest.class)));
+        assertThat(cluster.text(owner).put(KEY, "one", Context.none()).hinted()).hasSize(1);
+        cluster.time.run(A_WHILE);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void fallbackLosesItsHint_noNodeIsReadyUntilTheOwnersHaveCompared() {
+        restartEmpty(fallback);
+        cluster.time.run(A_WHILE);
+        assertThat(cluster.node(fallback).view().recovery()).isEmpty();
+        assertThat(readyNodes()).isEmpty();
+
+        cluster.network.heal();
+
+        assertBothOwnersHaveTheWriteOnceReady();
+    }
+
+    @Test
+    void ownerLosesItsCopy_hintArrivesAfterItsRecovery_ownersCompareAgain() {
+        restartEmpty(owner);
+        cluster.time.run(A_WHILE);
+        assertThat(cluster.node(owner).view().recovery()).isEmpty();
+        assertThat(readyNodes()).isEmpty();
+
+        cluster.network.heal();
+
+        assertBothOwnersHaveTheWriteOnceReady();
+    }
+
+    private void restartEmpty(String id) {
+        cluster.kill(id);
+        cluster.changeEngine(id, new TestEngine());
+        cluster.start(id);
+    }
+
+    private void assertBothOwnersHaveTheWriteOnceReady() {
+        cluster.time.runUntil(() -> !readyNodes().isEmpty(), A_WHILE);
+        assertThat(readyNodes()).isNotEmpty();
+        assertThat(cluster.engine(owner).entries(KeySpace.RECORDS)).hasSize(1);
+        assertThat(cluster.engine(otherOwner).entries(KeySpace.RECORDS)).hasSize(1);
+    }
+
+    private List<String> readyNodes() {
+        return cluster.preferenceList(KEY).stream()
+                .filter(id -> cluster.node(id).health().ready())
+                .toList();
+    }
+}

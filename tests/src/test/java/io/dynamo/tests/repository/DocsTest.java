@@ -1,0 +1,208 @@
+package io.dynamo.tests.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.internal.Library;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the documents: their links, the classes and tests they name, and their length. */
+class DocsTest {
+    private static final Pattern FENCE = Pattern.compile("(?ms)^```.*?^```");
+    private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
+    private static final Pattern LINK = Pattern.compile("\\[[^\\]\\[]*\\]\\(([^)\\s]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    // A type, or a member of it: `VersionSet`, `VersionSetTest#merge_isCommutative`.
+    private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:#(\\w+))?`");
+
+    private static final Pattern JOINED_TEXT = Pattern.compile("\"\\s*\\+\\s*\"");
+    private static final int LINE_MAX = 160;
+
+    private final Repository repository = Repository.find();
+
+    @Test
+    void link_inAnyDocument_pointsToAnExistingFile() {
+        List<String> broken = new ArrayList<>();
+        int links = 0;
+        for (Path document : documents()) {
+            String text = CODE.matcher(FENCE.matcher(Repository.read(document)).replaceAll(""))
+                    .replaceAll("");
+            for (MatchResult link : LINK.matcher(text).results().toList()) {
+                links++;
+                if (!leadsSomewhere(document, link.group(1))) {
+                    broken.add(repository.name(document) + ": " + link.group(1));
+                }
+            }
+        }
+        assertThat(links).as("links read").isGreaterThan(20);
+        assertThat(broken).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"docs/paper.md, 100", "docs/reliability.md, 85"})
+    void document_everyClassAndTestItNames_isInTheSources(String document, int namesMin) {
+        Map<String, List<Path>> sources = sourcesByName();
+        List<String> missing = new ArrayList<>();
+        int names = 0;
+        for (MatchResult name :
+                NAMED.matcher(Repository.read(document(document))).results().toList()) {
+            names++;
+            List<Path> files = sources.getOrDefault(name.group(1), List.of());
+            if (files.stream().noneMatch(file -> has(file, name.group(2)))) {
+                missing.add(name.group());
+            }
+        }
+        assertThat(names).as("names read").isGreaterThanOrEqualTo(namesMin);
+        assertThat(missing).isEmpty();
+    }
+
+    private Map<String, List<Path>> sourcesByName() {
+        Map<String, List<Path>> sources = new TreeMap<>();
+        for (Path file : repository.files()) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(".java")) {
+                sources.computeIfAbsent(name.substring(0, name.length() - 5), ignored -> new ArrayList<>())
+                        .add(file);
+            }
+        }
+        return sources;
+    }
+
+    @Test
+    void line_ofAnyDocument_isShort_exceptInTables() {
+        List<String> tooLong = new ArrayList<>();
+        for (Path document : documents()) {
+            List<String> lines = Repository.read(document).lines().toList();
+            for (int i = 0; i < lines.size(); i++) {
+                String line = lines.get(i);
+                if (line.length() > LINE_MAX && !line.stripLeading().startsWith("|")) {
+                    tooLong.add(repository.name(document) + ":" + (i + 1) + ": " + line.length() + " characters");
+                }
+            }
+        }
+        assertThat(tooLong).as("lines of more than %d characters", LINE_MAX).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"README.md, 150", "docs/architecture.md, 150", "docs/performance.md, 150"})
+    void introductoryDocument_staysShort(String document, int linesMax) {
+        assertThat(Repository.read(document(document)).lines().count())
+                .as("lines of %s: move details to another document, or to the package-info", document)
+                .isLessThanOrEqualTo(linesMax);
+    }
+
+    @Test
+    void testCommand_ofTheReadme_isWhatCiRunsFirst() {
+        List<String> commands = Repository.read(document(".ci/run"))
+                .lines()
+                .filter(line -> line.startsWith("mvn "))
+                .toList();
+
+        assertThat(Repository.read(document("README.md"))).contains("```sh\n" + commands.get(0) + "\n```");
+        assertThat(commands).containsExactly(commands.get(0), commands.get(0) + " -Pdeep");
+    }
+
+    @Test
+    void operations_everyMessageItExplains_isInTheSources() {
+        String sources = repository.files().stream()
+                .filter(file -> repository.name(file).contains("/src/main/java/"))
+                .map(file -> JOINED_TEXT.matcher(Repository.read(file)).replaceAll(""))
+                .collect(Collectors.joining());
+        String operations = Repository.read(document("docs/operations.md"));
+        String messages = operations.substring(operations.indexOf("## Messages"), operations.indexOf("## Limits"));
+
+        // "…" stands for what the code fills in.
+        List<String> parts = CODE.matcher(messages)
+                .results()
+                .flatMap(message -> Stream.of(message.group().replace("`", "").split("…")))
+                .map(String::strip)
+                .filter(part -> part.contains(" "))
+                .toList();
+
+        assertThat(parts).hasSizeGreaterThan(20);
+        assertThat(parts)
+                .allSatisfy(part -> assertThat(sources.contains(part))
+                        .as("a message with '%s': change docs/operations.md together with the message", part)
+                        .isTrue());
+    }
+
+    @Test
+    void version_ofThePomTheCodeAndEveryDocument_isTheSame() {
+        Pattern version = Pattern.compile("<artifactId>dynamo-[\\w-]+</artifactId>\\s*<version>([^<$]+)</version>");
+        Stream<String> versions = Stream.concat(Stream.of(document("pom.xml")), documents().stream())
+                .flatMap(file -> version.matcher(Repository.read(file)).results())
+                .map(found -> found.group(1));
+
+        assertThat(versions).hasSizeGreaterThan(1).containsOnly(Library.VERSION);
+    }
+
+    @Test
+    void paper_hasEveryRow() {
+        String paper = Repository.read(document("docs/paper.md"));
+        for (int row = 1; row <= 65; row++) {
+            assertThat(paper).contains(String.format(Locale.ROOT, "| P%02d |", row));
+        }
+    }
+
+    @Test
+    void adrIndex_listsEveryAdr() {
+        Path index = document("docs/adr/README.md");
+        List<String> links = documents().stream()
+                .filter(file -> file.startsWith(index.getParent()) && !file.equals(index))
+                .map(adr -> "](" + adr.getFileName() + ")")
+                .toList();
+
+        assertThat(links).isNotEmpty();
+        assertThat(Repository.read(index)).contains(links);
+    }
+
+    private static boolean has(Path source, String member) {
+        return member == null
+                || Pattern.compile("\\b" + member + "\\(")
+                        .matcher(Repository.read(source))
+                        .find();
+    }
+
+    private static boolean leadsSomewhere(Path document, String target) {
+        if (target.matches("[a-z]+:.*")) {
+            return true;
+        }
+        int hash = target.indexOf('#');
+        String path = hash < 0 ? target : target.substring(0, hash);
+        Path file = path.isEmpty() ? document : document.resolveSibling(path).normalize();
+        return Files.exists(file) && (hash < 0 || hasHeading(file, target.substring(hash + 1)));
+    }
+
+    /** Builds anchors as Markdown hosts do: lower case, dashes for spaces, no punctuation. */
+    private static boolean hasHeading(Path file, String anchor) {
+        return HEADING.matcher(Repository.read(file))
+                .results()
+                .map(heading -> heading.group(1).toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", ""))
+                .anyMatch(heading -> heading.replace(' ', '-').equals(anchor));
+    }
+
+    private List<Path> documents() {
+        return repository.files().stream()
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
+    }
+
+    private Path document(String name) {
+        return repository.files().stream()
+                .filter(file -> repository.name(file).equals(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(name + " is missing"));
+    }
+}

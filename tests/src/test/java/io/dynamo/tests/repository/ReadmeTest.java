@@ -1,0 +1,91 @@
+package io.dynamo.tests.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the snippets of the README, the guide and "Modelling data" as a reader would, beside the files that they show. */
+class ReadmeTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void readmeAndGuide_everySnippet_compilesAndRuns() throws Exception {
+        String readme = document("README.md") + document("docs/guide.md");
+        Snippets runner = new Snippets(directory, readme + document("docs/modelling.md"));
+        Map<String, String> snippets = Snippets.of(readme);
+
+        assertThat(snippets).containsOnlyKeys("first", "embed", "bulk", "cluster", "events");
+        int number = 0;
+        for (String snippet : snippets.values()) {
+            runner.run("Snippet" + number++, snippet);
+        }
+    }
+
+    @Test
+    void modelling_itsSnippets_areOneShortProgram_thatPrintsWhatItsCommentsSay() throws Exception {
+        String page = document("docs/modelling.md");
+        Map<String, String> snippets = Snippets.of(page);
+        snippets.remove("releases");
+        String game = String.join("\n\n", snippets.values());
+
+        assertThat(game.lines().count()).isLessThan(150);
+        assertPrintsItsComments(page, game + "\nGame.main(new String[0]);");
+    }
+
+    @Test
+    void modelling_twoReleasesOfAClass_readEachOthersChanges() throws Exception {
+        String page = document("docs/modelling.md");
+
+        assertPrintsItsComments(page, Snippets.of(page).get("releases"));
+    }
+
+    private void assertPrintsItsComments(String page, String program) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = System.out;
+
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            new Snippets(directory, page).run("Modelling", program);
+        } finally {
+            System.setOut(out);
+        }
+
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .isNotEmpty()
+                .containsExactlyElementsOf(program.lines()
+                        .filter(line -> line.contains("println"))
+                        .map(line -> line.substring(line.indexOf("// ") + 3))
+                        .toList());
+    }
+
+    @Test
+    void snippet_thatDoesNotCompile_failsWithTheCompilersMessage() {
+        assertThatThrownBy(() -> new Snippets(directory, "").run("Wrong", "int i = nothing;"))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("cannot find symbol");
+    }
+
+    @Test
+    void snippet_thatFails_failsTheTest() {
+        assertThatThrownBy(() -> new Snippets(directory, "").run("Failing", "Integer.parseInt(\"one\");"))
+                .isInstanceOf(NumberFormatException.class);
+    }
+
+    private static String document(String name) {
+        Repository repository = Repository.find();
+        return repository.files().stream()
+                .filter(file -> repository.name(file).equals(name))
+                .map(Repository::read)
+                .findFirst()
+                .orElseThrow();
+    }
+}

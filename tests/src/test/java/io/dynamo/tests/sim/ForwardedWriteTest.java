@@ -1,0 +1,145 @@
+package io.dynamo.tests.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.WriteResult;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.SimulationProfile.Shape;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A forwarded write takes effect once, however late its copies arrive (traps T31). The coordinator or its link is
+ * paused, while another coordinator executes the write and its value is replaced or deleted.
+ */
+class ForwardedWriteTest {
+
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final int SEEDS = 4;
+
+    @ParameterizedTest
+    @CsvSource({
+        "things, 1, 500",
+        "things, 2, 500",
+        "things, 1, 9000",
+        "latest, 1, 500",
+        "latest, 2, 500",
+        "latest, 1, 9000",
+    })
+    @Tag("deep")
+    void pausedCoordinator_resurrectsNoReplacedValue(String store, int w, int millis) {
+        assertTakesEffectOnce(store, w, (cluster, client, owner) -> cluster.pause(owner, Duration.ofMillis(millis)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"things, 1, 500", "things, 2, 1500", "latest, 1, 500", "latest, 2, 1500"})
+    @Tag("deep")
+    void lateFrame_resurrectsNoReplacedValue(String store, int w, int millis) {
+        assertTakesEffectOnce(
+                store, w, (cluster, client, owner) -> cluster.clog(client, owner, Duration.ofMillis(millis)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"things, 1", "things, 2", "latest, 1", "latest, 2"})
+    @Tag("deep")
+    void isolatedCoordinator_resurrectsNoReplacedValue(String store, int w) {
+        assertTakesEffectOnce(store, w, (cluster, client, owner) -> {
+            for (String other : cluster.ids()) {
+                if (!other.equals(owner)) {
+                    cluster.cut(owner, other);
+                }
+            }
+            cluster.after(Duration.ofSeconds(30), cluster::mendLinks);
+        });
+    }
+
+    /** The late copy has the timestamp of the write, not of the moment when its coordinator woke. */
+    @Test
+    void lateCopy_doesNotWinOverANewerBlindWrite() {
+        Shape shape = new Shape(5, 3, 2, 2, 4, true, 0);
+        List<String> owners = FirstOwners.of(shape, VirtualCluster.LWW_STORE, "k");
+        for (int seed = 0; seed < SEEDS; seed++) {
+            for (int place = 0; place < 3; place++) {
+                VirtualCluster cluster =
+                        new VirtualCluster(seed, SimulationProfile.calm().with(shape));
+                cluster.settle();
+                List<String> others = new ArrayList<>(cluster.ids());
+                others.removeAll(owners);
+                cluster.pause(owners.get(place), Duration.ofSeconds(2));
+                cluster.await(lastWriteWins(cluster, others.get(0)).put("k", "old", Context.none()), SOON);
+                String next = owners.get((place + 1) % 3);
+                cluster.await(lastWriteWins(cluster, next).put("k", "new", Context.none()), SOON);
+                cluster.run(Duration.ofSeconds(60));
+
+                ReadResult<String> read =
+                        cluster.await(lastWriteWins(cluster, owners.get(0)).get("k", Option.r(3)), SOON);
+                assertThat(read.value()).as("seed %d, owner %d", seed, place).contains("new");
+            }
+        }
+    }
+
+    private static AsyncStore<String> lastWriteWins(VirtualCluster cluster, String id) {
+        DynamoNode node = Objects.requireNonNull(cluster.node(id));
+        return node.store(VirtualCluster.LWW_STORE, Codec.utf8(), Reconciler.<String>lastWriteWins())
+                .async();
+    }
+
+    /** Injects a fault into the link or the node that a write is forwarded to. */
+    private interface Fault {
+        void strike(VirtualCluster cluster, String client, String owner);
+    }
+
+    private static void assertTakesEffectOnce(String store, int w, Fault fault) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            for (int place = 0; place < 3; place++) {
+                for (boolean isDelete : new boolean[] {false, true}) {
+                    List<String> found = replaced(seed, place, isDelete, store, w, fault);
+                    assertThat(found)
+                            .as("seed %d, owner %d, deleted %s", seed, place, isDelete)
+                            .isEqualTo(isDelete ? List.of() : List.of("new"));
+                }
+            }
+        }
+    }
+
+    /** Writes a value through a non-owner, replaces it, and reads it after all faults have ended. */
+    private static List<String> replaced(int seed, int place, boolean isDelete, String store, int w, Fault fault) {
+        Shape shape = new Shape(5, 3, w, w, 4, true, 0);
+        VirtualCluster cluster =
+                new VirtualCluster(seed, SimulationProfile.calm().with(shape));
+        cluster.settle();
+        List<String> owners = FirstOwners.of(shape, store, "k");
+        List<String> others = new ArrayList<>(cluster.ids());
+        others.removeAll(owners);
+        fault.strike(cluster, others.get(0), owners.get(place));
+        AsyncStore<String> client = store(cluster, others.get(0), store);
+        WriteResult old = cluster.await(client.put("k", "old", Context.none()), SOON);
+        // Where the last write wins, the next write need not have seen this one.
+        Context seen = store.equals(VirtualCluster.LWW_STORE) ? Context.none() : old.context();
+        cluster.await(isDelete ? client.delete("k", seen) : client.put("k", "new", seen), SOON);
+        cluster.run(Duration.ofSeconds(60));
+        return cluster.await(store(cluster, owners.get(0), store).get("k", Option.r(3)), SOON)
+                .siblings();
+    }
+
+    private static AsyncStore<String> store(VirtualCluster cluster, String id, String name) {
+        Reconciler<String> reconciler =
+                name.equals(VirtualCluster.LWW_STORE) ? Reconciler.lastWriteWins() : Reconciler.siblings();
+        DynamoNode node = Objects.requireNonNull(cluster.node(id));
+        return node.store(name, Codec.utf8(), reconciler).async();
+    }
+}

@@ -1,0 +1,160 @@
+package io.dynamo.tests.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.BulkWriteResult;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.internal.OperationLimit;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestNetwork;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Bulk calls hold themselves back, and account for every key. */
+class BulkTest {
+
+    private static Stream<Map.Entry<String, String>> entries(int count) {
+        return IntStream.range(0, count).mapToObj(i -> Map.entry("k" + i, "v"));
+    }
+
+    @Test
+    void bulkCalls_beyondTheNodesLimit_failForNoKey() {
+        try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "5")) {
+            Store<String> store = cluster.text("a");
+
+            assertThat(store.putAll(entries(300))).isEqualTo(new BulkWriteResult(300, Map.of()));
+            assertThat(store.getAll(entries(300).map(Map.Entry::getKey).toList())
+                            .reads()
+                            .values())
+                    .hasSize(300)
+                    .allMatch(read -> read.value().isPresent());
+        }
+    }
+
+    @Test
+    void putAll_takesNoMoreEntriesThanItsWindow_whileWritesAreStuck() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            AtomicInteger taken = new AtomicInteger();
+            cluster.engine("a").holdsWrites = true;
+            cluster.text("a").async().putAll(entries(1_000).peek(entry -> taken.incrementAndGet()));
+            cluster.time.run(Duration.ofMillis(200));
+
+            assertThat(taken).hasValue(32);
+        }
+    }
+
+    @Test
+    void putAll_onANodeThatStaysFull_givesUpAfterTenSeconds() {
+        try (TestCluster cluster = TestCluster.of(1, "limits.in-flight", "1")) {
+            assertThat(cluster.core("a").limit().enter()).isTrue();
+
+            BulkWriteResult result = cluster.text("a").putAll(entries(100));
+
+            assertThat(result.stored()).isZero();
+            assertThat(result.failures().values()).hasSize(100).hasOnlyElementsOfType(OverloadedException.class);
+        }
+    }
+
+    @Test
+    void bulkCalls_reportEachFailedKey_withItsOutcome() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Store<String> store = cluster.text("a");
+            cluster.network.lose(
+                    sent -> isOf(sent, GetReplicaRequest.class, "k3") || isOf(sent, PutReplicaRequest.class, "k7"));
+
+            BulkWriteResult written = store.putAll(entries(10));
+            BulkReadResult<String> read = store.getAll(List.of("k2", "k3"));
+
+            assertThat(written.stored()).isEqualTo(8);
+            assertThat(written.failures()).containsOnlyKeys("k3", "k7");
+            assertThat(written.failures().get("k3").outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertThat(written.failures().get("k7").outcome()).isEqualTo(Outcome.UNKNOWN);
+            assertThat(read.reads()).containsOnlyKeys("k2");
+            assertThat(read.failures()).containsOnlyKeys("k3");
+        }
+    }
+
+    private static boolean isOf(TestNetwork.Sent sent, Class<? extends Message.KeyRequest> type, String key) {
+        return sent.is(type) && Arrays.equals(type.cast(sent.message()).key(), key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void putAll_repeatsAWriteThatTimedOut_underItsId() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "1s")) {
+            cluster.network.lose(sent -> sent.is(PutReplicaRequest.class));
+            CompletableFuture<BulkWriteResult> result =
+                    cluster.text("a").async().putAll(entries(1)).toCompletableFuture();
+            cluster.time.run(Duration.ofMillis(950));
+            VersionSet first = cluster.held("a", "k0");
+            cluster.network.heal();
+            cluster.time.runUntil(result::isDone, Duration.ofSeconds(5));
+
+            assertThat(result.join()).isEqualTo(new BulkWriteResult(1, Map.of()));
+            assertThat(cluster.held("a", "k0").versions())
+                    .extracting(Version::writeId)
+                    .containsExactly(first.versions().get(0).writeId());
+        }
+    }
+
+    @Test
+    void putAll_ofOneKeyManyTimes_keepsTheLastValue_evenIfWritesAreRefused() {
+        try (TestCluster cluster = TestCluster.of(3, "limits.in-flight", "3")) {
+            cluster.text("a").putAll(IntStream.range(0, 20).mapToObj(i -> Map.entry("k", "v" + i)));
+
+            assertThat(cluster.text("a").get("k").siblings()).containsExactly("v19");
+        }
+    }
+
+    @Test
+    void putAll_whoseStreamThrows_endsWithThatException_afterTheWritesInFlight() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            Stream<Map.Entry<String, String>> entries =
+                    Stream.of("1", "2", "three", "4").map(key -> Map.entry("{g}" + Integer.parseInt(key), "v"));
+
+            assertThatThrownBy(() -> cluster.text("a").putAll(entries)).isInstanceOf(NumberFormatException.class);
+
+            assertThat(cluster.core("a").limit().inFlight()).isZero();
+            assertThat(cluster.text("a").scan("{g}")).hasSize(2);
+        }
+    }
+
+    @Test
+    void putAll_whenInterrupted_hasAnUnknownOutcome() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.interrupting(
+                    "a",
+                    () -> assertThatThrownBy(() -> cluster.text("a").putAll(entries(5)))
+                            .isInstanceOfSatisfying(
+                                    UnavailableException.class,
+                                    e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN)));
+        }
+    }
+
+    @Test
+    void putAll_thatFillsTheTransportsQueue_slowsDownInsteadOfFailing() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            OperationLimit limit = cluster.core("a").limit();
+            cluster.network.refuse(sent -> sent.is(PutReplicaRequest.class) && limit.inFlight() > 8);
+
+            assertThat(cluster.text("a").putAll(entries(200))).isEqualTo(new BulkWriteResult(200, Map.of()));
+        }
+    }
+}

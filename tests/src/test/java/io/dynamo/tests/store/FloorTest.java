@@ -1,0 +1,184 @@
+package io.dynamo.tests.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.WriteIdException;
+import io.dynamo.api.document.Document;
+import io.dynamo.metrics.NodeMetrics;
+import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the floor of the members, and the writers that stamp above it (ADR 0046). */
+class FloorTest {
+    private static final Duration STEP = Duration.ofSeconds(35);
+    private static final List<String> ALL = List.of("a", "b", "c", "d");
+
+    private final TestCluster cluster = TestCluster.of(4, "anti-entropy.interval", "off", "limits.value", "1KiB");
+    private final Store<Document> store = cluster.node("a").store("text", Document.CODEC, Document.RECONCILER);
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private Document add(String key, Option... options) {
+        return store.update(key, old -> Optional.of(old.orElse(Document.EMPTY).add("/n", 1)), options)
+                .orElseThrow();
+    }
+
+    private long floor(String id) {
+        return cluster.core(id).floor().millis();
+    }
+
+    @Test
+    void floor_survivesARestart_andALostDisk() {
+        cluster.time.run(STEP);
+        long promised = floor("b");
+        cluster.kill("b", "c");
+        cluster.changeEngine("c", new TestEngine());
+        cluster.network.lose(sent -> sent.touches("b"));
+        cluster.start("b");
+        cluster.start("c");
+        cluster.time.runUntil(() -> cluster.core("c").membership().peer("a").isLinked(), STEP);
+
+        assertThat(promised).isPositive().isEqualTo(floor("b")).isEqualTo(floor("c"));
+    }
+
+    @Test
+    void completeRead_waitsForEveryMembersFloor_andForWritesInFlight() {
+        cluster.network.lose(sent -> sent.touches("d"));
+        cluster.core("a").floor().raise(1_000);
+        cluster.time.run(STEP);
+        cluster.network.heal();
+        cluster.time.run(Duration.ofSeconds(25));
+        assertThat(cluster.core("a").floor().completeMillis()).isZero();
+
+        cluster.time.run(Duration.ofSeconds(10));
+        assertThat(cluster.core("a").floor().completeMillis()).isGreaterThanOrEqualTo(1_000);
+    }
+
+    @Test
+    void rareWriter_whileItsNodeCannotReachOneMember_keepsItsActor() {
+        cluster.time.run(STEP);
+        cluster.network.lose(sent -> sent.touches("a") && sent.touches("d"));
+        cluster.noticeSilence();
+        add("k");
+        cluster.time.run(Duration.ofMinutes(2));
+
+        assertThat(add("k").unsettled()).isOne();
+    }
+
+    @Test
+    void update_whenTheFloorLeapsBetweenReadAndWrite_runsAgain() {
+        String forwarded = cluster.keyNotOn("a", 3);
+        add(forwarded);
+        AtomicInteger runs = new AtomicInteger();
+
+        store.update(forwarded, old -> {
+            if (runs.incrementAndGet() == 1) {
+
+                long leap = cluster.core("a").runtime().wallMillis()
+                        + Duration.ofHours(1).toMillis();
+                ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+            }
+            return old.map(document -> document.add("/n", 1));
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(store.get(forwarded).value().orElseThrow().sum("/n")).isEqualTo(2);
+    }
+
+    @Test
+    void put_stampedBelowTheFloor_isRefused_unlessItWasApplied() {
+        long now = cluster.core("a").runtime().wallMillis();
+        WriteId applied = new WriteId(now, 1);
+        WriteId late = new WriteId(now, 2);
+        Document one = Document.EMPTY.add("/n", 1);
+        store.put("k", one.stamp(applied), Context.none(), Option.writeId(applied));
+        ALL.forEach(id -> cluster.core(id).floor().raise(now + 1));
+
+        store.put("k", one.stamp(applied), Context.none(), Option.retryOf(applied));
+        assertThatThrownBy(() -> store.put("k", one.stamp(late), Context.none(), Option.writeId(late)))
+                .isInstanceOfSatisfying(
+                        WriteIdException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+        assertThatThrownBy(() -> store.put("k", one.stamp(late), Context.none(), Option.retryOf(late)))
+                .isInstanceOfSatisfying(
+                        WriteIdException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
+        assertThat(store.get("k").value().orElseThrow().sum("/n")).isOne();
+    }
+
+    @Test
+    void floor_thatIsAheadOfAllClocks_keepsRising() {
+        long ahead =
+                cluster.core("a").runtime().wallMillis() + Duration.ofDays(1).toMillis();
+        cluster.core("a").floor().raise(ahead);
+        cluster.time.run(STEP);
+
+        assertThat(floor("a")).isGreaterThan(ahead);
+    }
+
+    @Test
+    void add_onACopyThatMissedSettling_countsOnce() {
+        Document first = add("k");
+        long later = cluster.core("a").runtime().wallMillis() + 1;
+        ALL.forEach(id -> cluster.core(id).floor().raise(later));
+
+        assertThat(Document.RECONCILER.merge(first.settle(later), add("k")).sum("/n"))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void keysWithOneHashCode_keepTheirActors() {
+        add("Aa");
+        add("BB");
+
+        assertThat(add("Aa").unsettled()).isOne();
+    }
+
+    @Test
+    void updateThatWasNotApplied_costsNoActor() {
+        String key = cluster.keyOn("d", 3);
+        cluster.kill("d");
+        cluster.noticeSilence();
+        add(key);
+
+        assertThatThrownBy(() -> add(key, Option.w(3), Option.pw(3)))
+                .isInstanceOfSatisfying(
+                        QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+
+        assertThat(add(key).unsettled()).isOne();
+    }
+
+    @Test
+    void documentThatCannotSettle_isCounted_andSaysWhyItIsFull() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        new NodeMetrics(cluster.node("a")).bindTo(meters);
+        Document grown = Document.EMPTY;
+        for (int writer = 1; writer <= 20; writer++) {
+            grown = grown.add("/n", 1).stamp(new WriteId(1, writer));
+        }
+        store.put("k", grown, Context.none());
+        cluster.kill("d");
+        cluster.noticeSilence();
+
+        assertThatThrownBy(() -> store.update("k", old -> old.map(document -> document.set("/x", "x".repeat(900)))))
+                .hasMessageContainingAll("limits.value", "old writers", "member d is down");
+        assertThat(meters.get("dynamo.settling.blocked").functionCounter().count())
+                .isOne();
+        meters.close();
+    }
+}
