@@ -104,7 +104,7 @@ public interface Store<V> {
      * request. Any other prefix visits every partition, in an order that is fixed but means nothing. Braces that are
      * empty, not closed or not at the start are ordinary characters.
      *
-     * <p>A scan is no snapshot: it may or may not show a write that runs beside it. It asks R primaries and no
+     * <p>A scan is not a snapshot: it may or may not show a write that runs beside it. It asks R primaries and no
      * fallbacks, so it may miss a write that still waits as a hint.
      *
      * @param prefix the beginning of the keys; empty for the whole store

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Remains {
     private Remains() {}
 
-    /** Returns a value without what was deleted. A value that is no document stays as it is. */
+    /** Returns a value without what was deleted. A value that is not a document stays as it is. */
     public static byte[] applyTo(byte[] value, @Nullable Document remains) {
         return remains == null
                 ? value

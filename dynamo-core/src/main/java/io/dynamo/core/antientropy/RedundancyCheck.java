@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the owners compare every partition of the cluster after this node has lost data. Any write that this node had
+ * Triggers anti-entropy for every partition after this node has lost data. Any write that this node had
  * acknowledged may have only one copy left, also in partitions for which it only had hints. So no node is ready until
  * the check is done (ADR 0024).
  *

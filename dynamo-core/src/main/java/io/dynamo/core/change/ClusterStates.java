@@ -266,7 +266,7 @@ public final class ClusterStates {
         }
         String problem =
                 "cluster " + theirs.fullName(services.settings().cluster().name()) + " of "
-                        + theirs.currentIds() + " calls this node its member, but it belongs to " + cluster()
+                        + theirs.currentIds() + " lists this node as a member, but it belongs to " + cluster()
                         + ": if they are right, restart it with an empty data directory and their seeds; if not, give it"
                         + " another address, or remove it there";
         if (calledByStranger().isEmpty()) {

@@ -217,7 +217,7 @@ final class Paxos {
         return round > services.runtime().wallMillis();
     }
 
-    /** A vote for a state that cannot be read or is no successor would block this node, also after each restart. */
+    /** A vote for a state that cannot be read or is not a successor would block this node, also after each restart. */
     private boolean isDamaged(byte[] state, long number) {
         try {
             return ClusterStateCodec.decode(state).number() != number;

@@ -3,7 +3,7 @@ package io.dynamo.core.config;
 import io.dynamo.api.admin.StoreMode;
 
 /**
- * The part of a store's settings that all nodes share (ADR 0044). Either half may still be open.
+ * The part of a store's settings that all nodes share (ADR 0044). The mode and N may each be undecided.
  *
  * @param n the store's own N, {@link #DEFAULT_N}, or {@link #UNDECIDED_N}
  * @param generation the number of the cluster state that dropped the store last; 0 if none did

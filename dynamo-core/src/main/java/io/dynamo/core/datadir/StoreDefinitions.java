@@ -98,8 +98,8 @@ public final class StoreDefinitions {
         StoreDefinition now = of(name);
         if (now.mode() == StoreMode.UNDECIDED || now.n() == StoreDefinition.UNDECIDED_N) {
             if (!known.containsKey(name) && known.size() >= STORES_MAX) {
-                throw new IllegalArgumentException(
-                        "store " + name + " is one too many; allowed: " + STORES_MAX + " stores, with dropped ones");
+                throw new IllegalArgumentException("cannot create store " + name + ": the limit is " + STORES_MAX
+                        + " stores, dropped ones included");
             }
             StoreMode mode = expected == StoreMode.LWW ? expected : StoreMode.SIBLINGS;
             define(

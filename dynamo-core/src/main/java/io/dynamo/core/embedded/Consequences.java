@@ -86,7 +86,7 @@ final class Consequences {
         return lost.cardinality();
     }
 
-    /** Returns whether the voters that are up are no majority, and the change removes all members that are down. */
+    /** Returns whether the voters that are up are not a majority, and the change removes all members that are down. */
     boolean needsOverruling() {
         long up = before.voters().stream().filter(survey::isUp).count();
         return !removed.isEmpty()

@@ -66,7 +66,7 @@ final class NodeByteStore implements ByteStore {
         checkMode();
     }
 
-    /** Runs for each request, as the definition may have lost to a concurrent one since the store was opened. */
+    /** Runs for each request, as another node may have defined the store differently since it was opened. */
     private void checkMode() {
         if (expected != StoreMode.UNDECIDED) {
             node.stores().use(store, expected);

@@ -36,7 +36,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
 
     /** What a method needs. The rights to read and write concern the field {@code store} of its request. */
     enum Rule {
-        /** Any trusted certificate, as a node that joins is no member yet. The core ignores what others send. */
+        /** Any trusted certificate, as a node that joins is not a member yet. The core ignores what others send. */
         NODE,
         /** A name that the settings know. */
         CLIENT,

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each key is saved as it was at some moment of the backup, with its siblings and their times of expiry. The file has
- * every write that was acknowledged before {@link Summary#completeBefore()}. It is no snapshot of one instant. Memory
+ * every write that was acknowledged before {@link Summary#completeBefore()}. It is not a snapshot of one instant. Memory
  * does not grow with the data.
  *
  * <p>Thread: one at a time. Writing blocks; an interrupt ends it with {@link InterruptedIOException}.

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Finds out whether the cluster serves others too, and waits for it when it cannot serve. Thread: one. */
+/** Throttles a backup while the cluster has other traffic, and waits while it is unavailable. Thread: one. */
 final class Pace {
     private static final long LISTEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int WORK_PER_LISTENING = 20;

@@ -71,7 +71,7 @@ public final class Counters {
      * Adds to a counter.
      *
      * @param amount negative to subtract
-     * @return the total after this add, without concurrent ones. Two adds may return the same total, so it is no id
+     * @return the total after this add, without concurrent ones. Two adds may return the same total, so do not use it as an id
      */
     public long add(String key, long amount, Option... options) {
         return records.update(key, plus(amount), options).count;

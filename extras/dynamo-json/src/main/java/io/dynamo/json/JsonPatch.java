@@ -155,7 +155,7 @@ final class JsonPatch implements JsonDocuments.Patch {
             return Jackson.MAPPER.readValue(stored, JsonNode.class);
         } catch (JacksonException | NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "the value for " + path + " is no JSON that can be stored; a string needs quotes: "
+                    "the value for " + path + " is not valid JSON, or exceeds a limit; a string needs quotes: "
                             + (e instanceof JacksonException known ? known.getOriginalMessage() : e.getMessage()),
                     e);
         }

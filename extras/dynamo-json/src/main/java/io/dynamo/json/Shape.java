@@ -83,7 +83,7 @@ sealed interface Shape {
             }
         }
 
-        /** Defaults come last, so that the parent of a real change is no default. */
+        /** Defaults come last, so that the parent of a real change is not a default. */
         Document finish() {
             defaults.forEach((path, value) -> changed = changed.setDefault(path, value));
             return changed;

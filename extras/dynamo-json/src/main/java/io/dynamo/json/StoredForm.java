@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * </ul>
  */
 final class StoredForm {
-    /** No JSON, so that no value is taken for it. */
+    /** Not valid JSON, so that no value is taken for it. */
     static final String SET = "set";
 
     /** The value of each element. It identifies a set that has lost its own value to a concurrent delete. */
@@ -54,7 +54,7 @@ final class StoredForm {
                 : value;
     }
 
-    /** A document may hold any text; what is no JSON is shown as a string. */
+    /** A document may hold any text; invalid JSON is shown as a string. */
     static JsonNode parse(String text) {
         try {
             return Jackson.MAPPER.readValue(text, JsonNode.class);

@@ -66,7 +66,7 @@ abstract class ChangeCommands {
     }
 
     @Command(
-            description = "Takes the current change back.",
+            description = "Aborts the current change.",
             footer = {"%nExamples:", "  ${COMMAND-FULL-NAME}"})
     void abort() throws ExecutionException, InterruptedException {
         run(MemberChange.abort());

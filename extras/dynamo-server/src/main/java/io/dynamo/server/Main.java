@@ -45,7 +45,7 @@ public final class Main {
         } catch (IOException e) {
             dynamo.getErr()
                     .println(
-                            "an argument is no text in this locale: use UTF-8, or - to read a value from standard input");
+                            "an argument is not valid text in this locale: use UTF-8, or - to read a value from standard input");
             System.exit(ExitCode.USAGE);
         }
     }

@@ -26,7 +26,7 @@ final class Settings {
         properties.settings().forEach(this::override);
     }
 
-    /** Lays the variables and system properties of this process over a file. */
+    /** Overrides a file's settings with environment variables and system properties. */
     static Settings over(DynamoConfig file) {
         return new Settings(file, System.getenv(), DynamoConfig.empty().withSystemProperties());
     }
@@ -51,7 +51,7 @@ final class Settings {
         return select((name, setting) -> !name.startsWith(CLIENT));
     }
 
-    /** Returns the settings of a client, and the variables that are no node's either, for the client to refuse. */
+    /** Returns the settings of a client, and the variables that no node knows either, for the client to refuse. */
     DynamoConfig ofClient() {
         return select((name, setting) ->
                 name.startsWith(CLIENT) || setting.origin().startsWith(PREFIX) && !SettingNames.isInKnownSection(name));

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
         name = "status",
         description = {
             "Says what is wrong and what to do, and shows every member.",
-            "Ends with 1 if something is wrong. Keys and disk are estimates."
+            "Exits with status 1 if there is a problem. Keys and disk are estimates."
         },
         footer = {"%nExamples:", "  dynamo status", "  dynamo status --json | jq .problems"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

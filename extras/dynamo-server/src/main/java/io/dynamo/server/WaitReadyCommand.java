@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "wait-ready",
         description = {
             "Waits until all members are up and in step, so that one may be stopped.",
-            "Also waits for a node that does not listen yet. Ends with 1 after the timeout."
+            "Also waits for a node that does not listen yet. Exits with status 1 after the timeout."
         },
         footer = {"%nExamples:", "  dynamo wait-ready --timeout 2m"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

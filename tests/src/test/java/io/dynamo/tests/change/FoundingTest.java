@@ -96,7 +96,7 @@ class FoundingTest {
         disks.run(A_WHILE);
 
         assertThat(disks.running()).noneMatch(disks::isReady);
-        assertThat(disks.node("a").health().problem()).contains("[a, b, c, d] calls this node its member");
+        assertThat(disks.node("a").health().problem()).contains("[a, b, c, d] lists this node as a member");
         disks.stop("a", "b");
         disks.engines.keySet().removeAll(List.of("a", "b"));
         disks.startAll(2, 1);
@@ -127,7 +127,7 @@ class FoundingTest {
 
         assertThat(disks.node("a").health().problem())
                 .containsPattern("node c of cluster dynamo/\\w{16} has answered, but this is dynamo/\\w{16}");
-        assertThat(other.node("c").health().problem()).contains("calls this node its member");
+        assertThat(other.node("c").health().problem()).contains("lists this node as a member");
         assertThat(other.found("c", disks.written, Option.r(1))).isEmpty();
         other.stop("c");
         disks.start("c", 4);

@@ -177,7 +177,7 @@ const cut = (a, b) => cluster.isDemo && attempt(async () => {
 });
 const split = (side) => attempt(async () => {
   await cluster.split(side);
-  // Meanwhile a node may have joined, or a link been mended.
+  // Meanwhile a node may have joined, or a link been restored.
   if (cluster.isSplit(side)) say("The network is split", `${and(side)} cannot reach the others.`);
   else say("The network is not split", "Some link between the two sides still works.");
   ring.sync();
