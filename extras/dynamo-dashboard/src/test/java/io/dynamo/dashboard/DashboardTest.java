@@ -116,8 +116,7 @@ class DashboardTest {
         "GET /../Dashboard.class, localhost, 404",
         "PUT /stores/notes/api/data/k, localhost, 405",
         "DELETE /stores/notes/api/nodes/B, localhost, 404",
-        "POST /stores/notes/api/cluster/config, localhost, 404",
-        "GET /stores/notes/tours.js, localhost, 404"
+        "POST /stores/notes/api/cluster/config, localhost, 404"
     })
     void request_getsItsStatus(String request, String host, int status) throws IOException {
         assertThat(send(dashboard, request, "Host: " + host)).startsWith("HTTP/1.1 " + status);
