@@ -470,7 +470,7 @@
               </annotationProcessorPaths>
               <compilerArgs combine.children="append">
                 <arg>${javac.doclint}</arg>
-                <arg>-Xdoclint/package:-io.dynamo.internal</arg>
+                <arg>-Xdoclint/package:-io.dynamo.internal,-io.dynamo.internal.*,-io.dynamo.proto</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- One line, or javac reads it as several arguments. -->
@@ -609,6 +609,7 @@
                 <exclude>io/dynamo/core/codec/proto/**</exclude>
                 <exclude>io/dynamo/transport/grpc/proto/**</exclude>
                 <exclude>io/dynamo/client/proto/**</exclude>
+                <exclude>io/dynamo/proto/**</exclude>
                 <exclude>io/dynamo/testkit/contract/**</exclude>
                 <exclude>**/jmh_generated/**</exclude>
               </excludes>
@@ -798,7 +799,7 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <excludePackageNames>io.dynamo.internal:io.dynamo.core.*:io.dynamo.dashboard.*:io.dynamo.testkit.internal:*.proto</excludePackageNames>
+              <excludePackageNames>io.dynamo.internal:io.dynamo.internal.*:io.dynamo.core.*:io.dynamo.dashboard.*:io.dynamo.testkit.internal:*.proto</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -18,8 +18,19 @@
     <javac.doclint>-Xdoclint:all/protected,-missing</javac.doclint>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -32,7 +43,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>dynamo-api depends on jspecify only: move what needs more into dynamo-core or a plug-in module.</message>
+                  <message>dynamo-api depends on jspecify and protobuf only: move what needs more into dynamo-core or a plug-in module.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>
@@ -41,6 +52,7 @@
                   </excludes>
                   <includes>
                     <include>org.jspecify:jspecify</include>
+                    <include>com.google.protobuf:protobuf-java</include>
                   </includes>
                 </bannedDependencies>
               </rules>

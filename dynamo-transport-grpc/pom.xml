@@ -110,6 +110,29 @@
         <plugins>
           <!-- The public services, for clients in other languages. -->
           <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>proto</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/proto</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>src/main/protobuf</directory>
+                    </resource>
+                    <resource>
+                      <directory>../dynamo-api/src/main/protobuf</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-jar-plugin</artifactId>
             <executions>
               <execution>
@@ -119,7 +142,7 @@
                 </goals>
                 <configuration>
                   <classifier>proto</classifier>
-                  <classesDirectory>src/main/protobuf</classesDirectory>
+                  <classesDirectory>${project.build.directory}/proto</classesDirectory>
                   <includes>
                     <include>dynamo/v1/*.proto</include>
                   </includes>

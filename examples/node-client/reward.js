@@ -4,7 +4,7 @@ const { promisify } = require('node:util');
 const grpc = require('@grpc/grpc-js');
 const loader = require('@grpc/proto-loader');
 
-const includeDirs = [path.join(__dirname, '../../dynamo-transport-grpc/src/main/protobuf')];
+const includeDirs = ['dynamo-api', 'dynamo-transport-grpc'].map((name) => path.join(__dirname, '../..', name, 'src/main/protobuf'));
 const { dynamo } = grpc.loadPackageDefinition(loader.loadSync('dynamo/v1/documents.proto', { includeDirs }));
 
 const [address, key] = process.argv.slice(2);

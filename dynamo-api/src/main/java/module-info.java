@@ -1,6 +1,8 @@
 /** What applications and plug-ins compile against. The module {@code io.dynamo.core} implements it. */
-@SuppressWarnings("module") // The modules that see the internal package are built later.
+// The modules that see the internal packages are built later. Protobuf declares its module name, but has no descriptor.
+@SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.dynamo.api {
+    requires transitive com.google.protobuf;
     requires static transitive org.jspecify;
 
     exports io.dynamo.api;
@@ -8,14 +10,18 @@ module io.dynamo.api {
     exports io.dynamo.api.cart;
     exports io.dynamo.api.document;
     exports io.dynamo.api.inspect;
+    exports io.dynamo.proto;
     exports io.dynamo.spi;
-    // Jackson writes the status report for the dashboard.
     exports io.dynamo.internal to
-            tools.jackson.databind,
             io.dynamo.core,
             io.dynamo.dashboard,
             io.dynamo.json,
             io.dynamo.spring,
+            io.dynamo.transport.grpc;
+    exports io.dynamo.internal.admin to
+            io.dynamo.core,
+            io.dynamo.dashboard,
+            io.dynamo.json,
             io.dynamo.transport.grpc;
 
     uses io.dynamo.api.NodeProvider;

@@ -35,7 +35,7 @@ final class DynamoPeer implements Peer {
             config = config.with("storage.rocksdb.path", layout.directory(index));
         }
         DynamoNode node = DynamoNode.open(config);
-        Peer.await(() -> node.view().members().size() == layout.nodes()
+        Peer.await(() -> node.status().getMembersList().size() == layout.nodes()
                 && node.health().ready()
                 && node.health().missing().isEmpty());
         dynamo = node;

@@ -1,7 +1,6 @@
 package io.dynamo.api;
 
-import io.dynamo.api.admin.BackgroundWorkStatus;
-import io.dynamo.api.admin.ClusterView;
+import io.dynamo.proto.NodeStatus;
 import java.nio.file.Path;
 import java.util.Objects;
 
@@ -68,11 +67,8 @@ public interface DynamoNode extends Dynamo {
      */
     <V> Store<V> store(String name, Codec<V> codec);
 
-    /** {@return this node's view of the members of its cluster} */
-    ClusterView view();
-
-    /** {@return the progress of this node's background work, and how far it is throttled} */
-    BackgroundWorkStatus backgroundWork();
+    /** {@return the state of this node: its counters, its background work, and how it sees the other members} Does not block. */
+    NodeStatus status();
 
     /**
      * Closes the node. Refuses new requests, lets running ones finish for up to the request timeout, makes the storage

@@ -1,10 +1,10 @@
 package io.dynamo.metrics;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.admin.MemberStatus.State;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.metrics.NodeStats.Figures;
+import io.dynamo.proto.MemberStatus.State;
+import io.dynamo.proto.RecoveryProgress;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -75,8 +75,8 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private long suspected() {
-        return node.view().members().stream()
-                .filter(member -> member.state() == State.SUSPECTED || member.state() == State.PROBING)
+        return node.core().memberStatuses().stream()
+                .filter(member -> member.getState() == State.SUSPECTED || member.getState() == State.PROBING)
                 .count();
     }
 
@@ -151,11 +151,14 @@ public final class NodeMetrics implements MeterBinder {
         meters.gauge(
                 "dynamo.recovery.partitions",
                 "partitions that this node has yet to copy",
-                () -> node.view().recovery().map(RecoveryProgress::partitions).orElse(0));
+                () -> node.core()
+                        .recovery()
+                        .map(RecoveryProgress::getPartitions)
+                        .orElse(0));
         meters.gauge(
                 "dynamo.background.share",
                 "share of its rates that background work gets",
-                () -> node.backgroundWork().rateFraction());
+                () -> node.core().backgroundWork().getRateFraction());
     }
 
     private void storage(Meters meters) {

@@ -1,7 +1,6 @@
 package io.dynamo.core;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -33,9 +32,11 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String GENERATED = "io.dynamo.core.codec.proto..";
-    private static final String[] SHARED = {"io.dynamo.api..", "io.dynamo.spi..", "org.jspecify.annotations.."};
+    private static final String[] SHARED = {
+        "io.dynamo.api..", "io.dynamo.proto..", "io.dynamo.spi..", "org.jspecify.annotations.."
+    };
 
-    private static final Pattern EXPORTED = Pattern.compile("io\\.dynamo\\.(api|spi)(\\..*)?");
+    private static final Pattern EXPORTED = Pattern.compile("io\\.dynamo\\.(api|spi|proto)(\\..*)?");
     private static final Set<String> JAVA_BASE = Object.class.getModule().getPackages();
 
     @ArchTest
@@ -58,9 +59,10 @@ class ArchitectureTest {
     static final ArchRule api_seesOnlyItselfAndJavaBase = leaf("io.dynamo.api..", "io.dynamo.spi..");
 
     @ArchTest
-    static final ArchRule protobuf_isSeenByCodecOnly = noClasses()
+    static final ArchRule protobuf_isSeenByCodecAndAdministrationOnly = noClasses()
             .that()
-            .resideOutsideOfPackage("io.dynamo.core.codec..")
+            .resideOutsideOfPackages(
+                    "io.dynamo.core.codec..", "io.dynamo.proto..", "..core.admin..", "..internal.admin..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.google.protobuf..", GENERATED)
@@ -112,7 +114,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule exportedSignatures_useExportedTypes = codeUnits()
             .that()
-            .areDeclaredInClassesThat(are(exported()))
+            .areDeclaredInClassesThat(are(exported().and(handWritten())))
             .and(are(visible()))
             .should(new UseExportedTypes())
             .because("a caller must be able to name what it gets: make the type public in api or spi, or the method"
@@ -138,7 +140,7 @@ class ArchitectureTest {
     }
 
     private static DescribedPredicate<JavaClass> handWritten() {
-        return DescribedPredicate.not(resideInAPackage(GENERATED))
+        return DescribedPredicate.not(resideInAnyPackage(GENERATED, "io.dynamo.proto.."))
                 .and(describe("hand-written", type -> !isSwitchMap(type)));
     }
 

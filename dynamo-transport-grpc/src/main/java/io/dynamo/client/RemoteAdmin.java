@@ -1,30 +1,29 @@
 package io.dynamo.client;
 
-import com.google.protobuf.ByteString;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterChange;
-import io.dynamo.api.admin.ClusterStatus;
 import io.dynamo.api.admin.StoreView;
-import io.dynamo.client.mapping.MembershipMapper;
-import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
-import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.InspectResponse;
 import io.dynamo.client.proto.MembersRequest;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.StatusRequest;
-import io.dynamo.client.proto.StatusResponse;
 import io.dynamo.internal.Failures;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.ChangeRequest;
+import io.dynamo.proto.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Changes a remote cluster through any of its nodes. Thread: any. */
 final class RemoteAdmin implements ClusterAdmin, Inspection {
@@ -62,13 +61,13 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 .setKnownDigest(connection.ring().digest())
                 .build();
         return connection.call("stores", AdminGrpc.getRingMethod(), request).getStoresList().stream()
-                .map(StatusMapper::store)
+                .map(MembershipMapper::store)
                 .toList();
     }
 
     @Override
     public CompletionStage<ClusterStatus> status() {
-        FailoverCall.Operation<StatusRequest, StatusResponse> operation = new FailoverCall.Operation<>(
+        FailoverCall.Operation<StatusRequest, ClusterStatus> operation = new FailoverCall.Operation<>(
                 "status",
                 AdminGrpc.getStatusMethod(),
                 again -> StatusRequest.newBuilder().setCluster(cluster).build(),
@@ -77,7 +76,7 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
                 true);
         return connection
                 .askAny(operation, response -> response.getMembership().getRing())
-                .thenApplyAsync(StatusMapper::status, connection.runtime().callbacks());
+                .thenApplyAsync(Function.identity(), connection.runtime().callbacks());
     }
 
     @Override
@@ -93,20 +92,18 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
     }
 
     @Override
-    public <A> CompletableFuture<A> ask(String member, Question<A> question) {
+    public CompletableFuture<AdminResponse> ask(String member, AdminRequest asked) {
         InspectRequest request = InspectRequest.newBuilder()
                 .setCluster(cluster)
                 .setMember(member)
-                .setStore(question.reveals())
-                .setQuestion(ByteString.copyFrom(question.toBytes()))
+                .setRequest(asked)
                 .build();
         FailoverCall.Operation<InspectRequest, InspectResponse> operation = new FailoverCall.Operation<>(
                 "node " + member, AdminGrpc.getInspectMethod(), again -> request, null, connection.timeout(), false);
         return connection
                 .askMember(operation, member, InspectResponse::getRing)
                 .thenApplyAsync(
-                        response -> question.readAnswer(response.getAnswer().toByteArray()),
-                        connection.runtime().callbacks());
+                        InspectResponse::getResponse, connection.runtime().callbacks());
     }
 
     private CompletionStage<Membership> asEmbedded(CompletionStage<Membership> answer) {
@@ -133,17 +130,16 @@ final class RemoteAdmin implements ClusterAdmin, Inspection {
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {
         ChangeRequest request = MembershipMapper.message(change, isPlan);
-        FailoverCall.Operation<ChangeRequest, io.dynamo.client.proto.Membership> operation =
-                new FailoverCall.Operation<>(
-                        "change of the cluster",
-                        AdminGrpc.getChangeMethod(),
-                        again -> request.toBuilder().setCluster(cluster).build(),
-                        null,
-                        limit,
-                        // Not hedged: a change may take long.
-                        false);
+        FailoverCall.Operation<ChangeRequest, io.dynamo.proto.Membership> operation = new FailoverCall.Operation<>(
+                "change of the cluster",
+                AdminGrpc.getChangeMethod(),
+                again -> request.toBuilder().setCluster(cluster).build(),
+                null,
+                limit,
+                // Not hedged: a change may take long.
+                false);
         return connection
-                .askAny(operation, io.dynamo.client.proto.Membership::getRing)
+                .askAny(operation, io.dynamo.proto.Membership::getRing)
                 .thenApply(MembershipMapper::membership);
     }
 }

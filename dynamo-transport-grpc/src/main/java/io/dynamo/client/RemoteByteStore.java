@@ -13,13 +13,14 @@ import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.KeysResponse;
-import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.KeyGroups;
 import io.dynamo.spi.RequestOptions;
@@ -41,7 +42,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
         OpenRequest request = OpenRequest.newBuilder()
                 .setCluster(connection.ring().cluster())
                 .setStore(store)
-                .setMode(ApiMapper.mode(mode))
+                .setMode(MembershipMapper.mode(mode))
                 .build();
         long generation = 0;
         try {

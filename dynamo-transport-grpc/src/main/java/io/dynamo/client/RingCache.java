@@ -5,7 +5,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
-import io.dynamo.client.proto.StoreSettings;
+import io.dynamo.proto.StoreSettings;
 import io.dynamo.spi.Address;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -15,14 +15,14 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
-import io.dynamo.api.admin.ClusterStatus;
-import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.api.cart.AddWinsCart;
-import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.LocateRequest;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.testkit.contract.NullArguments;
 import io.grpc.ManagedChannel;
@@ -105,13 +105,13 @@ class DynamoClientIT {
     void status_reportsEveryMember() {
         ClusterStatus remote = client.admin().status().toCompletableFuture().join();
 
-        assertThat(remote.nodes()).extracting(NodeStatus::id).containsExactly("a", "b", "c", "d", "e");
-        assertThat(remote.nodes()).allSatisfy(node -> {
-            assertThat(node.usage().heapBytesMax())
-                    .isEqualTo(Runtime.getRuntime().maxMemory());
-            assertThat(node.stores()).contains(new StoreView("last", StoreMode.LWW, 3));
+        assertThat(remote.getNodesList()).extracting(NodeStatus::getId).containsExactly("a", "b", "c", "d", "e");
+        assertThat(remote.getNodesList()).allSatisfy(node -> {
+            assertThat(node.getHeapBytesMax()).isEqualTo(Runtime.getRuntime().maxMemory());
+            assertThat(node.getStoresList())
+                    .map(MembershipMapper::store)
+                    .contains(new StoreView("last", StoreMode.LWW, 3));
         });
-        assertThat(StatusMapper.status(StatusMapper.message(remote, 0))).isEqualTo(remote);
     }
 
     @Test

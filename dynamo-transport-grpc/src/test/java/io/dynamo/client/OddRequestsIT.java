@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.dynamo.client.proto.AdminGrpc;
-import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.KeysRequest;
 import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.Seen;
-import io.dynamo.client.proto.StoreQuorum;
-import io.dynamo.internal.Question;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminRequest.Events;
+import io.dynamo.proto.AdminRequest.Places;
+import io.dynamo.proto.AdminRequest.Subtree;
+import io.dynamo.proto.ChangeRequest;
+import io.dynamo.proto.StoreQuorum;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -23,11 +27,13 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,12 +68,24 @@ class OddRequestsIT {
     @Test
     void valuesOutOfRange_areRefusedByName() {
         for (String member : List.of("a", "b")) {
-            assertRefused(ask(member, new Question.Leaves("", 0, "", List.of())), "store ''");
-            assertRefused(ask(member, new Question.Roots(LONG)), "a name has 1 to 64");
-            assertRefused(ask(member, new Question.Tree("s", 4, "")), "partition = 4; allowed: 0 to 3");
-            assertRefused(ask(member, new Question.Events(1, 0, "", List.of(), false)), "store ''");
-            assertRefused(ask(member, new Question.Places("s", Collections.nCopies(257, ""))), "257 elements");
-            assertRefused(ask(member, new Question.Places("s", Collections.nCopies(4, LONG))), "limits.key");
+            assertRefused(ask(member, about("").setLeaves(Subtree.newBuilder())), "store ''");
+            assertRefused(ask(member, about(LONG).setRoots(true)), "a name has 1 to 64");
+            assertRefused(
+                    ask(member, about("s").setTree(Subtree.newBuilder().setPartition(4))),
+                    "partition = 4; allowed: 0 to 3");
+            assertRefused(ask(member, about("").setEvents(Events.newBuilder().setFeed(1))), "store ''");
+            assertRefused(
+                    ask(member, about("s").setPlaces(Places.newBuilder().addAllKeys(Collections.nCopies(257, "")))),
+                    "257 elements");
+            assertRefused(
+                    ask(member, about("s").setEvents(Events.newBuilder().addAllKeys(Collections.nCopies(65, "k")))),
+                    "watched keys = 65");
+            UnknownFieldSet later =
+                    UnknownFieldSet.newBuilder().mergeVarintField(99, 1).build();
+            assertRefused(ask(member, about("s").setOwners(true).setUnknownFields(later)), "same version");
+            assertRefused(
+                    ask(member, about("s").setPlaces(Places.newBuilder().addAllKeys(Collections.nCopies(4, LONG)))),
+                    "limits.key");
         }
         ByteString page = ByteString.copyFrom(new byte[70_000]);
         assertRefused(
@@ -103,17 +121,21 @@ class OddRequestsIT {
 
     @Test
     @Tag("deep")
-    void everyQuestion_withAnOddField_isAnsweredOrRefused() throws ReflectiveOperationException {
-        for (Class<?> kind : Question.class.getPermittedSubclasses()) {
-            for (Question<?> question : questions(kind.getConstructors()[0])) {
-                assertThat(ask("b", question).getCode())
-                        .as("%.200s", question)
-                        .isIn(Code.OK, Code.INVALID_ARGUMENT)
-                        .isEqualTo(ask("a", question).getCode());
-            }
+    void everyAdminRequest_withAnOddField_isAnsweredOrRefused() {
+        Map<AdminRequest.RequestCase, AdminRequest> kinds = new LinkedHashMap<>();
+        Set<Message> requests = new LinkedHashSet<>(variants(about("b").build()));
+        requests.stream().map(AdminRequest.class::cast).forEach(one -> kinds.putIfAbsent(one.getRequestCase(), one));
+        kinds.values().forEach(kind -> requests.addAll(variants(kind)));
+        assertThat(kinds).containsOnlyKeys(AdminRequest.RequestCase.values());
+        for (Message variant : requests) {
+            AdminRequest.Builder request = ((AdminRequest) variant).toBuilder();
+            assertThat(ask("b", request).getCode())
+                    .as("%.200s", request)
+                    .isIn(Code.OK, Code.INVALID_ARGUMENT)
+                    .isEqualTo(ask("a", request).getCode());
         }
         TEXTS.forEach(member ->
-                assertThat(ask(member, new Question.Owners()).getCode()).isIn(Code.OK, Code.UNAVAILABLE));
+                assertThat(ask(member, about("").setOwners(true)).getCode()).isIn(Code.OK, Code.UNAVAILABLE));
     }
 
     @Test
@@ -207,34 +229,6 @@ class OddRequestsIT {
                 .toList();
     }
 
-    private static List<Question<?>> questions(Constructor<?> kind) throws ReflectiveOperationException {
-        List<List<?>> fields = Stream.of(kind.getParameterTypes())
-                .<List<?>>map(type -> switch (type.getSimpleName()) {
-                    case "String" -> TEXTS;
-                    case "int" -> INTS;
-                    case "long" -> LONGS;
-                    case "boolean" -> List.of(false, true);
-                    case "byte[]" -> BYTES;
-                    case "List" -> lists(TEXTS);
-                    default -> throw new AssertionError("no odd values for " + type);
-                })
-                .toList();
-        List<Question<?>> questions = new ArrayList<>();
-        for (int odd = 0; odd < fields.size(); odd++) {
-            for (Object value : fields.get(odd)) {
-                Object[] arguments =
-                        fields.stream().map(values -> values.get(0)).toArray();
-                arguments[odd] = value;
-                try {
-                    questions.add((Question<?>) kind.newInstance(arguments));
-                } catch (InvocationTargetException e) {
-                    assertThat(e).hasCauseInstanceOf(IllegalArgumentException.class);
-                }
-            }
-        }
-        return questions;
-    }
-
     private static void assertRefused(Status status, String words) {
         assertThat(status.toString()).contains("INVALID_ARGUMENT", words);
     }
@@ -246,13 +240,12 @@ class OddRequestsIT {
                 .isNotIn(Code.INTERNAL, Code.UNKNOWN, Code.CANCELLED);
     }
 
-    private Status ask(String member, Question<?> question) {
+    private Status ask(String member, AdminRequest.Builder request) {
         return call(
                 AdminGrpc.getInspectMethod(),
                 InspectRequest.newBuilder()
                         .setMember(member)
-                        .setStore(question.reveals())
-                        .setQuestion(ByteString.copyFrom(question.toBytes()))
+                        .setRequest(request)
                         .build());
     }
 
@@ -274,5 +267,9 @@ class OddRequestsIT {
                 .as("no answer to %.200s", request)
                 .isFalse();
         return status;
+    }
+
+    private static AdminRequest.Builder about(String store) {
+        return AdminRequest.newBuilder().setStore(store);
     }
 }

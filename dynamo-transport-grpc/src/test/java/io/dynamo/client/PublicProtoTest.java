@@ -32,16 +32,23 @@ class PublicProtoTest {
                 KeyValueGrpc.getServiceDescriptor(),
                 AdminGrpc.getServiceDescriptor(),
                 DocumentsGrpc.getServiceDescriptor())) {
-            FileDescriptor file = ((ProtoFileDescriptorSupplier) service.getSchemaDescriptor()).getFileDescriptor();
-            file.getServices().forEach(one -> one.getMethods().forEach(this::describe));
-            file.getMessageTypes().forEach(this::describe);
-            file.getEnumTypes().forEach(this::describe);
+            describe(((ProtoFileDescriptorSupplier) service.getSchemaDescriptor()).getFileDescriptor());
         }
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(GOLDEN, String.join("\n", lines) + "\n");
         }
 
         assertThat(lines).containsAll(Files.readAllLines(GOLDEN));
+    }
+
+    private void describe(FileDescriptor file) {
+        file.getServices().forEach(one -> one.getMethods().forEach(this::describe));
+        file.getMessageTypes().forEach(this::describe);
+        file.getEnumTypes().forEach(this::describe);
+        // The console's messages may change.
+        file.getDependencies().stream()
+                .filter(other -> !other.getName().endsWith("/inspect.proto"))
+                .forEach(this::describe);
     }
 
     private void describe(MethodDescriptor call) {

@@ -78,14 +78,12 @@ class ReflectionIT {
                         channel, ServerReflectionRequest.newBuilder().setFileContainingSymbol(service))
                 .getFileDescriptorResponse()
                 .getFileDescriptorProtoList();
-        // The file of the service comes first, then the one that it imports, if any.
-        FileDescriptor[] imported = {};
-        for (int i = files.size() - 1; i >= 0; i--) {
-            imported = new FileDescriptor[] {
-                FileDescriptor.buildFrom(FileDescriptorProto.parseFrom(files.get(i)), imported)
-            };
+        List<FileDescriptorProto> all = new ArrayList<>();
+        for (ByteString bytes : files) {
+            all.add(FileDescriptorProto.parseFrom(bytes));
         }
-        FileDescriptor file = imported[0];
+        // The file of the service comes first, then those that it imports.
+        FileDescriptor file = link(all.get(0), all);
         return file.findServiceByName(service.substring(service.lastIndexOf('.') + 1));
     }
 
@@ -129,5 +127,15 @@ class ReflectionIT {
                         .build();
         return ClientCalls.blockingUnaryCall(channel, call, CallOptions.DEFAULT, request.build())
                 .toString();
+    }
+
+    private static FileDescriptor link(FileDescriptorProto file, List<FileDescriptorProto> all) throws Exception {
+        List<FileDescriptor> imported = new ArrayList<>();
+        for (FileDescriptorProto other : all) {
+            if (file.getDependencyList().contains(other.getName())) {
+                imported.add(link(other, all));
+            }
+        }
+        return FileDescriptor.buildFrom(file, imported.toArray(FileDescriptor[]::new));
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.api.admin;
 
+import io.dynamo.proto.ClusterStatus;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -2,7 +2,7 @@ package io.dynamo.api.inspect;
 
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.admin.MemberStatus;
+import io.dynamo.proto.MemberStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -380,7 +380,7 @@ public final class ClusterStates {
     /** Stops this node for good: it adopts no later state. */
     private void removed() {
         isBusy = true;
-        services.stopReason().set(ClusterState.removed(services.id()));
+        services.stopReason().removed();
     }
 
     private void use(ClusterState next, MembershipRoutingTable table) {

@@ -50,6 +50,7 @@ final class MembershipCodec {
                     (out, response) -> out.setHandshakeResponse(Wire.HandshakeResponse.newBuilder()
                             .setAccepted(response.verdict().accepted())
                             .setFatal(response.verdict().fatal())
+                            .setRemoved(response.verdict().removed())
                             .setDataLost(response.verdict().dataLost())
                             .setRolledBack(response.verdict().rolledBack())
                             .setReason(response.verdict().reason())
@@ -63,6 +64,7 @@ final class MembershipCodec {
                                     in.getFatal(),
                                     in.getDataLost(),
                                     in.getRolledBack(),
+                                    in.getRemoved(),
                                     ForeignText.shown(in.getReason())),
                             decode(in.getHandshake()),
                             in.getAnswered(),

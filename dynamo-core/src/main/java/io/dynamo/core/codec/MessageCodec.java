@@ -23,7 +23,7 @@ final class MessageCodec {
                     MerkleCodec.ROWS,
                     TransferCodec.ROWS,
                     PurgeCodec.ROWS,
-                    StatusCodec.ROWS)
+                    AdminCodec.ROWS)
             .flatMap(List::stream)
             .toList();
     private static final Map<Class<?>, Row> BY_TYPE = index(Row::type);

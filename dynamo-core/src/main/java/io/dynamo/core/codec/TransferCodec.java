@@ -8,28 +8,12 @@ import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
-import io.dynamo.core.wire.TransferProtocol.SizeRequest;
-import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import java.util.List;
 
-/** Encodes the messages with which partitions are measured and copied when they move. */
+/** Encodes the messages with which partitions are copied when they move. */
 final class TransferCodec {
 
     static final List<Row> ROWS = List.of(
-            Row.of(
-                    MessageCase.SIZE,
-                    SizeRequest.class,
-                    (out, size) -> out.setSize(Wire.SizeRequest.newBuilder().setPartition(size.partition())),
-                    Wire.Envelope::getSize,
-                    in -> new SizeRequest(in.getPartition())),
-            Row.of(
-                    MessageCase.SIZE_RESPONSE,
-                    SizeResponse.class,
-                    (out, size) -> out.setSizeResponse(Wire.SizeResponse.newBuilder()
-                            .addAllStores(map(size.stores(), TransferCodec::encode))
-                            .setFreeBytes(size.freeBytes())),
-                    Wire.Envelope::getSizeResponse,
-                    in -> new SizeResponse(map(in.getStoresList(), TransferCodec::decode), in.getFreeBytes())),
             Row.of(
                     MessageCase.RANGE,
                     RangeRequest.class,
@@ -52,18 +36,6 @@ final class TransferCodec {
                             in.getNext().toByteArray())));
 
     private TransferCodec() {}
-
-    private static Wire.StoreSize encode(SizeResponse.StoreSize size) {
-        return Wire.StoreSize.newBuilder()
-                .setStore(size.store())
-                .setKeys(size.keys())
-                .setBytes(size.bytes())
-                .build();
-    }
-
-    private static SizeResponse.StoreSize decode(Wire.StoreSize in) {
-        return new SizeResponse.StoreSize(in.getStore(), in.getKeys(), in.getBytes());
-    }
 
     private static Wire.RangeEntry encode(RangeResponse.Entry entry) {
         return Wire.RangeEntry.newBuilder()

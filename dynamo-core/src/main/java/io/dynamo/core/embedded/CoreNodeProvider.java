@@ -29,7 +29,7 @@ public final class CoreNodeProvider implements NodeProvider {
                         node,
                         node.runtime(),
                         cluster.readyTimeout(),
-                        node.view().members().size() - 1);
+                        node.core().memberStatuses().size() - 1);
             } else {
                 Readiness.awaitAllLinks(node, node.runtime(), cluster.readyTimeout());
             }

@@ -107,8 +107,7 @@ final class EmbeddedClientService implements ClientService {
 
     @Override
     public long ringDigest() {
-        // Clients need the addresses as well, which change with the number.
-        return core.routing().digest() + core.membership().state().number();
+        return core.ringDigest();
     }
 
     @Override

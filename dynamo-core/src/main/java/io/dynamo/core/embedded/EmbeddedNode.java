@@ -5,9 +5,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.BackgroundWorkStatus;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
@@ -17,12 +15,15 @@ import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.core.admin.EmbeddedAdmin;
+import io.dynamo.core.admin.EmbeddedSubscription;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.internal.CallerTimeout;
 import io.dynamo.internal.Stores;
+import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.NodeRuntime;
@@ -47,7 +48,6 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     private final Runnable release;
     private final ContextTokens tokens;
     private final Stores stores;
-    private final NodeInspector inspector;
     private final EmbeddedAdmin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -63,10 +63,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 core.membership().state().origin().tokenKey(),
                 core.settings().limits().contextBytesMax());
         this.stores = new Stores(core.runtime(), core.limit(), core.runtime()::wallMillis, this::open);
-        EmbeddedInspection inspection = new EmbeddedInspection(core, this);
-        this.admin = new EmbeddedAdmin(core, inspection);
-        this.inspector = new EmbeddedInspector(core, admin);
-        core.questions().answerWith(inspection::answer);
+        this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers));
     }
 
     @Override
@@ -133,13 +130,8 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     @Override
-    public BackgroundWorkStatus backgroundWork() {
-        return core.status();
-    }
-
-    @Override
-    public ClusterView view() {
-        return core.view();
+    public NodeStatus status() {
+        return admin.nodeStatus();
     }
 
     @Override
@@ -150,7 +142,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     @Override
     public NodeInspector inspect() {
-        return inspector;
+        return admin.inspector();
     }
 
     @Override

@@ -236,11 +236,7 @@ final class NodeOpener {
         try {
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
             CompletableFuture<NodeCore> started = NodeCore.start(
-                    bound,
-                    runtime,
-                    engine,
-                    endpoint,
-                    new NodeCore.Host(lanes, false, defaultDurability, ThisJvm.describe()));
+                    bound, runtime, engine, endpoint, new NodeCore.Host(lanes, false, defaultDurability));
             NodeCore core = runtime.await(started, START_LIMIT.toNanos());
             runtime.onBroken(core::broken);
             EmbeddedNode node = new EmbeddedNode(core, () -> release(endpoint, engine));

@@ -1,7 +1,7 @@
 package io.dynamo.core.events;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.proto.MemberStatus.State;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -67,7 +67,7 @@ public record DetectorState(State state, long sinceNanos, long dueNanos, long ba
                             observations.problem());
         }
         return switch (state) {
-            case SELF -> this;
+            case SELF, STATE_UNSPECIFIED, UNRECOGNIZED -> this;
             case UNREACHABLE -> up(observations, 0);
             case UP -> whileUp(observations, limits);
             case SUSPECTED -> whileSuspected(observations, limits);

@@ -1,8 +1,8 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.core.events.EventSink;
+import io.dynamo.proto.MemberStatus.State;
 import java.util.Collection;
 import java.util.function.Consumer;
 

@@ -1,7 +1,5 @@
 package io.dynamo.core.link;
 
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.peer.Peer;
@@ -11,13 +9,14 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -326,15 +325,13 @@ public final class PeerLink implements Peer {
         boolean isDecided = isLinked != (now.state() == State.UNREACHABLE);
         Duration since = isDecided ? Duration.ofNanos(nowNanos - now.sinceNanos()) : Duration.ZERO;
         State state = isSelf ? State.SELF : !isLinked ? State.UNREACHABLE : isDecided ? now.state() : State.UP;
-        return new MemberStatus(
-                id,
-                state,
-                isSelf ? Duration.ZERO : since,
-                isLinked && !now.isSuspected() ? "" : isLinked ? now.why() : problem(),
-                heardNanos() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nowNanos - heardNanos())),
-                Duration.ofNanos(overdueNanos()),
-                0,
-                0);
+        MemberStatus.Builder status = MemberStatus.newBuilder()
+                .setId(id)
+                .setState(state)
+                .setSinceNanos(isSelf ? 0 : since.toNanos())
+                .setWhy(isLinked && !now.isSuspected() ? "" : isLinked ? now.why() : problem())
+                .setAnswersWithinNanos(overdueNanos());
+        return (heardNanos() == 0 ? status : status.setLastHeardNanos(nowNanos - heardNanos())).build();
     }
 
     @Override

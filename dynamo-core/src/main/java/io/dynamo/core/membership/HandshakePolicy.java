@@ -72,7 +72,7 @@ final class HandshakePolicy {
             return Judgement.of(
                     mayHaveJoinedAgain
                             ? Verdict.refused("node " + settings.nodeId() + " knows an earlier cluster state: retrying")
-                            : Verdict.fatal(ClusterState.removed(link.id())));
+                            : Verdict.removed(link.id()));
         }
         String difference = SharedSettings.difference(agreed, handshake, clusterState.get());
         try {

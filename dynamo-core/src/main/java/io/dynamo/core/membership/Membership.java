@@ -1,6 +1,5 @@
 package io.dynamo.core.membership;
 
-import io.dynamo.api.admin.MemberStatus;
 import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.change.NoticeFilter;
 import io.dynamo.core.codec.ForeignText;
@@ -27,6 +26,7 @@ import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.proto.MemberStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
@@ -454,7 +454,9 @@ public final class Membership {
             links.values().forEach(each -> each.compared(0));
         }
         dataLoss.refused(link, theirs, verdict.accepted());
-        if (theirs.fatal()) {
+        if (theirs.removed()) {
+            services.stopReason().removed();
+        } else if (theirs.fatal()) {
             services.stopReason().set(theirs.reason());
         }
     }

@@ -1,11 +1,11 @@
 package io.dynamo.core.metrics;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.api.inspect.NodeEvent.HintDelivered;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
 import io.dynamo.core.events.EventSink;
+import io.dynamo.proto.MemberStatus.State;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;

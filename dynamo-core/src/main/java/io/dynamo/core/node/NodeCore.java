@@ -5,12 +5,8 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.admin.BackgroundWorkStatus;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.api.admin.RestoreLimits;
-import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
@@ -32,6 +28,7 @@ import io.dynamo.core.membership.Membership;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.metrics.RequestObserver;
 import io.dynamo.core.peer.Caller;
+import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RoutingTable;
@@ -42,15 +39,18 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.AdminProtocol.AskRequest;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
-import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.OperationLimit;
+import io.dynamo.proto.BackgroundWork;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
@@ -58,11 +58,12 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.Transport;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Connects the parts of a node, and dispatches client requests and frames of other nodes to the lanes. Never blocks.
@@ -85,12 +86,13 @@ public final class NodeCore {
     private final NodeLanes lanes;
     private final NodeHealth health;
     private final DamageRepair damage;
-    private final StatusReporter reporter;
-    private final QuestionRelay questions;
+    private final Host host;
     private final Membership membership;
     private final RequestFilter filter;
     private final StopReason problem;
     private volatile boolean isClosed;
+    // Until the node is open, requests are dropped. Their senders repeat them.
+    private volatile BiConsumer<Caller, AskRequest> admin = (caller, request) -> {};
 
     /**
      * The parameters that come from the machine rather than the configuration.
@@ -99,21 +101,7 @@ public final class NodeCore {
      * @param isVirtual whether the node is simulated: one thread, and every run with a seed is the same
      * @param defaultDurability the durability of stores that do not configure one
      */
-    public record Host(int lanes, boolean isVirtual, Durability defaultDurability, Jvm jvm) {
-
-        /** Describes a host whose JVM must not show in the node's behaviour. */
-        public Host(int lanes, boolean isVirtual, Durability defaultDurability) {
-            this(lanes, isVirtual, defaultDurability, new Jvm("simulated", () -> 0, 0));
-        }
-    }
-
-    /**
-     * What a node reports about its process.
-     *
-     * @param version the version of this library
-     * @param heapBytes returns the used heap
-     */
-    public record Jvm(String version, LongSupplier heapBytes, long heapBytesMax) {}
+    public record Host(int lanes, boolean isVirtual, Durability defaultDurability) {}
 
     private NodeCore(NodeServices services, Transport transport, Host host) {
         this.services = services;
@@ -142,9 +130,8 @@ public final class NodeCore {
         this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
         this.damage = new DamageRepair(services, membership, lanes);
         this.health = new NodeHealth(services, membership, lanes, damage);
-        this.reporter = new StatusReporter(services, lanes, membership, this::health, damage, host.jvm());
-        this.questions = new QuestionRelay(lanes, membership);
-        reporter.register();
+        this.host = host;
+        lanes.of(0).handlers().on(AskRequest.class, (caller, request) -> admin.accept(caller, request));
     }
 
     /**
@@ -398,23 +385,30 @@ public final class NodeCore {
         return StoredKey.of(store, key, partitions());
     }
 
-    /** Returns the sizes of some partitions, as far as their owners report them within a few seconds. */
-    public CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
-        return lanes.sizes(partitions);
+    /** Sets the handler of other members' requests of administration. It is called on the first lane. */
+    public void serveAdmin(BiConsumer<Caller, AskRequest> handler) {
+        admin = handler;
     }
 
-    /** Asks all members, and returns the free bytes of those that are up. */
-    public CompletableFuture<Map<String, Long>> rollCall() {
-        return lanes.rollCall();
+    public LaneServices firstLane() {
+        return lanes.of(0).services();
     }
 
-    /** Asks all members, and returns the states of those that answer in time. */
-    public CompletableFuture<List<NodeStatus>> survey() {
-        return StatusSurvey.of(lanes.of(0).services(), reporter);
+    /** Runs a task on one lane after another. The result completes on the last one. */
+    public CompletableFuture<Void> onEachLane(Consumer<LaneData> task) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (NodeLane lane : lanes.all()) {
+            done = done.thenRunAsync(() -> task.accept(lane.data()), lane.lane()::executeLater);
+        }
+        return done;
     }
 
-    public QuestionRelay questions() {
-        return questions;
+    public Host host() {
+        return host;
+    }
+
+    public NodeServices services() {
+        return services;
     }
 
     /** Returns whether this node has data to repair, recover or hand off. */
@@ -434,13 +428,25 @@ public final class NodeCore {
         return health.now(!problem.isEmpty() ? problem.get() : isClosed ? "closed" : storage);
     }
 
-    /** Returns the state of each member as this node sees it, the writes that wait for it here, and its own recovery. */
-    public ClusterView view() {
-        return health.view();
+    /** Returns the state of each member as this node sees it, and the writes that wait for it here. */
+    public List<MemberStatus> memberStatuses() {
+        return health.members();
     }
 
-    public BackgroundWorkStatus status() {
-        return lanes.status();
+    /** Returns the data that this node still has to copy; empty if it serves reads of all its partitions. */
+    public Optional<RecoveryProgress> recovery() {
+        return health.recoveryProgress();
+    }
+
+    /** Returns why the storage refuses writes; empty if it works and has room. */
+    public String storageProblem() {
+        String failure =
+                isDamaged() ? damage.problem() : services.incarnations().problem();
+        return failure.isEmpty() && engine().isFull() ? "its storage is full: " + engine().whyFull() : failure;
+    }
+
+    public BackgroundWork backgroundWork() {
+        return lanes.backgroundWork();
     }
 
     /** Stops the node after an unexpected exception in one of its tasks, as its state may be inconsistent. */
@@ -529,11 +535,6 @@ public final class NodeCore {
         return services.floor();
     }
 
-    /** Returns the stores that were opened, written or configured, sorted by name. */
-    public List<StoreView> storeViews() {
-        return reporter.stores();
-    }
-
     public StorageEngine engine() {
         return services.engine();
     }
@@ -546,6 +547,11 @@ public final class NodeCore {
     /** Returns the members, and their states. */
     public Membership membership() {
         return membership;
+    }
+
+    /** Identifies the ring for clients. They need the addresses as well, which change with the number of the state. */
+    public long ringDigest() {
+        return routing().digest() + membership.state().number();
     }
 
     public RoutingTable routing() {

@@ -1,9 +1,6 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
@@ -13,6 +10,8 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.RecoveryProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,34 +35,24 @@ final class NodeHealth {
         this.hints = lanes.hints();
     }
 
-    ClusterView view() {
+    List<MemberStatus> members() {
         HintQuota.Figures waiting = hints.figures();
-        return new ClusterView(
-                settings.nodeId(),
-                membership.status().stream()
-                        .map(member -> withHints(member, waiting))
-                        .toList(),
-                recoveryProgress());
+        return membership.status().stream()
+                .map(member -> member.toBuilder()
+                        .setHints(waiting.waitingFor(member.getId()).count())
+                        .setMissedWrites(waiting.missedBy(member.getId()))
+                        .build())
+                .toList();
     }
 
-    private static MemberStatus withHints(MemberStatus member, HintQuota.Figures waiting) {
-        return new MemberStatus(
-                member.id(),
-                member.state(),
-                member.since(),
-                member.why(),
-                member.lastHeard(),
-                member.answersWithin(),
-                waiting.waitingFor(member.id()).count(),
-                waiting.missedBy(member.id()));
-    }
-
-    private Optional<RecoveryProgress> recoveryProgress() {
+    Optional<RecoveryProgress> recoveryProgress() {
         int missing = recovery.count(settings.cluster().partitions());
         return missing == 0
                 ? Optional.empty()
-                : Optional.of(
-                        new RecoveryProgress(missing, isUndecided() ? membership.notAcceptedBy() : lanes.waitingFor()));
+                : Optional.of(RecoveryProgress.newBuilder()
+                        .setPartitions(missing)
+                        .addAllWaitingFor(isUndecided() ? membership.notAcceptedBy() : lanes.waitingFor())
+                        .build());
     }
 
     private boolean isUndecided() {
@@ -111,8 +100,8 @@ final class NodeHealth {
         }
         recoveryProgress()
                 .ifPresent(progress -> reasons.add((recovery.isAfterLoss() ? "rejects reads of " : "copies ")
-                        + progress.partitions() + " partitions until it has recovered their data; waits for "
-                        + progress.waitingFor()));
+                        + progress.getPartitions() + " partitions until it has recovered their data; waits for "
+                        + progress.getWaitingForList()));
         if (reasons.isEmpty()) {
             addCatchingUp(reasons);
         }

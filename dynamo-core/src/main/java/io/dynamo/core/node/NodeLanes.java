@@ -1,8 +1,5 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.admin.BackgroundWorkStatus;
-import io.dynamo.api.admin.BackgroundWorkStatus.Kind;
-import io.dynamo.api.admin.BackgroundWorkStatus.Work;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
@@ -34,19 +31,17 @@ import io.dynamo.core.tombstone.PurgeLane;
 import io.dynamo.core.tombstone.StaleDataScan;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
-import io.dynamo.core.wire.TransferProtocol.SizeResponse;
 import io.dynamo.internal.OperationLimit;
+import io.dynamo.proto.BackgroundWork;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -222,15 +217,6 @@ final class NodeLanes implements Lanes {
         return answer;
     }
 
-    /** Asks the owners of some partitions for their sizes. One lane does that, so that the others can keep serving. */
-    CompletableFuture<Map<Integer, SizeResponse>> sizes(List<Integer> partitions) {
-        return SizeSurvey.of(lanes.get(0).services(), partitions);
-    }
-
-    CompletableFuture<Map<String, Long>> rollCall() {
-        return RollCall.of(lanes.get(0).services());
-    }
-
     /** Returns the report on this node's background work that heartbeats carry. */
     Handshake.Background backgroundReport() {
         Handshake.Background advertised = throttle.advertised();
@@ -360,27 +346,19 @@ final class NodeLanes implements Lanes {
     }
 
     /** Returns the progress of background work. */
-    BackgroundWorkStatus status() {
+    BackgroundWork backgroundWork() {
         NodeStats.Figures done = node.stats().figures();
         HintQuota.Figures waiting = hints.figures();
         BackgroundThrottle.Figures pace = throttle.figures();
-        int incomplete = node.recovery().count(node.partitions());
-        return new BackgroundWorkStatus(
-                node.id(),
-                pace.share(),
-                duration(pace.p99Nanos()),
-                duration(pace.baselineNanos()),
-                List.of(
-                        new Work(
-                                Kind.HANDOFF,
-                                done.handedOver(),
-                                waiting.count() + waiting.missedWrites().count()),
-                        new Work(Kind.COMPARISON, done.exchanges().count(), exchanges.get()),
-                        new Work(Kind.RECOVERY, node.partitions() - incomplete, incomplete)));
-    }
-
-    private static Optional<Duration> duration(long nanos) {
-        return nanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
+        return BackgroundWork.newBuilder()
+                .setRateFraction(pace.share())
+                .setP99Nanos(pace.p99Nanos())
+                .setBaselineP99Nanos(pace.baselineNanos())
+                .setHandoffsDone(done.handedOver())
+                .setHandoffsLeft(waiting.count() + waiting.missedWrites().count())
+                .setComparisonsDone(done.exchanges().count())
+                .setComparisonsRunning(exchanges.get())
+                .build();
     }
 
     /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */

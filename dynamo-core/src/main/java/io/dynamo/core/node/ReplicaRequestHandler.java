@@ -38,7 +38,6 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
-import io.dynamo.core.wire.TransferProtocol.SizeRequest;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
@@ -98,9 +97,6 @@ final class ReplicaRequestHandler {
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
         handlers.on(ScanRequest.class, this::scan);
-        handlers.on(
-                SizeRequest.class,
-                (caller, size) -> caller.reply(SizeRequestHandler.response(services, size.partition())));
         handlers.on(ProbeRequest.class, (caller, probe) -> probe(caller));
     }
 

@@ -14,6 +14,7 @@ public final class StopReason {
 
     private final String node;
     private volatile boolean isBroken;
+    private volatile boolean isRemoved;
     private volatile String reason = "";
 
     StopReason(String node) {
@@ -34,12 +35,21 @@ public final class StopReason {
     public void set(String why) {
         if (reason.isEmpty()) {
             reason = why;
-            if (why.startsWith(ClusterState.REMOVED)) {
-                LOG.info("node {}: {}", node, why);
-            } else {
-                LOG.error("node {}: stopped serving: {}", node, why);
-            }
+            LOG.error("node {}: stopped serving: {}", node, why);
         }
+    }
+
+    /** Stops the node because it is no longer a member, which is not an error. */
+    public void removed() {
+        if (reason.isEmpty()) {
+            reason = ClusterState.removed(node);
+            isRemoved = true;
+            LOG.info("node {}: {}", node, reason);
+        }
+    }
+
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     /**

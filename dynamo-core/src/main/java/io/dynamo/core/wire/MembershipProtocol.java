@@ -3,6 +3,7 @@ package io.dynamo.core.wire;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.StartupCheckpoint;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.spi.Address;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class MembershipProtocol {
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 15;
+        public static final int PROTOCOL = 16;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.
@@ -137,22 +138,23 @@ public final class MembershipProtocol {
          * @param rolledBack whether its data directory is older than a state that members have seen
          * @param reason why it was refused; empty if accepted
          */
-        public record Verdict(boolean accepted, boolean fatal, boolean dataLost, boolean rolledBack, String reason) {
+        public record Verdict(
+                boolean accepted, boolean fatal, boolean dataLost, boolean rolledBack, boolean removed, String reason) {
 
             /** The node may send requests. */
-            public static final Verdict ACCEPTED = new Verdict(true, false, false, false, "");
+            public static final Verdict ACCEPTED = new Verdict(true, false, false, false, false, "");
 
             /** The node may send requests, but must recover its data before it answers reads. */
-            public static final Verdict DATA_LOST = new Verdict(true, false, true, false, "");
+            public static final Verdict DATA_LOST = new Verdict(true, false, true, false, false, "");
 
             /** Refuses a node for now; it may try again. */
             public static Verdict refused(String reason) {
-                return new Verdict(false, false, false, false, reason);
+                return new Verdict(false, false, false, false, false, reason);
             }
 
             /** Refuses a node while another process with the same id may still run on the known data directory. */
             public static Verdict taken(String reason) {
-                return new Verdict(false, false, true, false, reason);
+                return new Verdict(false, false, true, false, false, reason);
             }
 
             /**
@@ -162,7 +164,7 @@ public final class MembershipProtocol {
              * @param reason the difference
              */
             public static Verdict differentAndDataLost(String reason) {
-                return new Verdict(false, false, true, false, reason);
+                return new Verdict(false, false, true, false, false, reason);
             }
 
             /**
@@ -171,12 +173,17 @@ public final class MembershipProtocol {
              * @param reason the newer state that is known
              */
             public static Verdict rolledBack(String reason) {
-                return new Verdict(false, false, false, true, reason);
+                return new Verdict(false, false, false, true, false, reason);
             }
 
             /** Refuses a node for good: it must not serve. */
             public static Verdict fatal(String reason) {
-                return new Verdict(false, true, false, false, reason);
+                return new Verdict(false, true, false, false, false, reason);
+            }
+
+            /** Tells a node that it is no longer a member, which is fatal too. */
+            public static Verdict removed(String id) {
+                return new Verdict(false, true, false, false, true, ClusterState.removed(id));
             }
         }
 

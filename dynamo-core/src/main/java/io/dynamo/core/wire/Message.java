@@ -36,9 +36,7 @@ public sealed interface Message {
                     MembershipProtocol.ProbeRequest,
                     MerkleProtocol.CompareTreesRequest,
                     MerkleProtocol.CompareOwnersRequest,
-                    TransferProtocol.SizeRequest,
-                    StatusProtocol.StatusRequest,
-                    StatusProtocol.InspectRequest {
+                    AdminProtocol.AskRequest {
         int partition();
     }
 
@@ -66,8 +64,6 @@ public sealed interface Message {
                     MerkleProtocol.CompareRecordResponse,
                     MerkleProtocol.CompareOwnersResponse,
                     TransferProtocol.RangeResponse,
-                    TransferProtocol.SizeResponse,
-                    StatusProtocol.StatusResponse,
-                    StatusProtocol.InspectResponse,
+                    AdminProtocol.AskResponse,
                     PurgeProtocol.PurgeResponse {}
 }

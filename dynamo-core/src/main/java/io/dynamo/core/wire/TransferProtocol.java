@@ -7,30 +7,6 @@ import java.util.List;
 public final class TransferProtocol {
     private TransferProtocol() {}
 
-    /** Asks an owner how much it stores of a partition, for the plan of a change. */
-    public record SizeRequest(int partition) implements Message.PartitionRequest {}
-
-    /**
-     * Reports how much an owner stores of a partition.
-     *
-     * @param stores the stores that have records in it
-     * @param freeBytes how many more bytes fit into the owner's storage
-     */
-    public record SizeResponse(List<StoreSize> stores, long freeBytes) implements Message.Response {
-
-        /**
-         * The size of one store in the partition.
-         *
-         * @param keys the number of its records, tombstones included
-         * @param bytes the size of these records and their keys, without compression
-         */
-        public record StoreSize(String store, long keys, long bytes) {}
-
-        public SizeResponse {
-            stores = List.copyOf(stores);
-        }
-    }
-
     /**
      * Reads the next records of a store in a partition, for a new owner (Dynamo §4.9, §6.2).
      *

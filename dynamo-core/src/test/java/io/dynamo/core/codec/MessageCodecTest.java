@@ -21,6 +21,8 @@ import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.AdminProtocol.AskRequest;
+import io.dynamo.core.wire.AdminProtocol.AskResponse;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Ballot;
 import io.dynamo.core.wire.MembershipProtocol.BallotResponse;
@@ -60,8 +62,9 @@ import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
-import io.dynamo.core.wire.TransferProtocol.SizeRequest;
-import io.dynamo.core.wire.TransferProtocol.SizeResponse;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Expiry;
@@ -177,7 +180,7 @@ class MessageCodecTest {
         samples.addAll(ofTrees());
         List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
         samples.addAll(ofMoves());
-        samples.addAll(StatusSamples.all());
+        addAdministration(samples);
         return samples;
     }
 
@@ -362,8 +365,6 @@ class MessageCodecTest {
                 new RangeRequest("carts", 255, KEY),
                 new RangeResponse(List.of(new RangeResponse.Entry(KEY, SET)), new byte[] {1}),
                 new Greeting(new Address("host", 7101)),
-                new SizeRequest(255),
-                new SizeResponse(List.of(new SizeResponse.StoreSize("carts", 300, 70_000)), 5_000_000),
                 new CompareOwnersRequest(255),
                 new CompareOwnersResponse(true));
     }
@@ -448,6 +449,8 @@ class MessageCodecTest {
             assertThat(back.timeoutMicros()).isEqualTo(1_000_000);
             assertThat(back.message())
                     .usingRecursiveComparison()
+                    .withEqualsForType(Object::equals, AdminRequest.class)
+                    .withEqualsForType(Object::equals, AdminResponse.class)
                     .ignoringFieldsMatchingRegexes(".*encoded")
                     .withEqualsForType(Slice::equals, Slice.class)
                     .isEqualTo(message);
@@ -506,5 +509,14 @@ class MessageCodecTest {
         } catch (RuntimeException e) {
             fail("decoding a damaged " + message + " threw " + e, e);
         }
+    }
+
+    private static void addAdministration(List<Message> samples) {
+        samples.add(new AskRequest(
+                AdminRequest.newBuilder().setStore("carts").setGet("k").build()));
+        samples.add(new AskResponse(AdminResponse.newBuilder()
+                .setStatus(NodeStatus.newBuilder().setId("a").putUnlinked("c", "why"))
+                .build()));
+        samples.add(new HandshakeResponse(Verdict.removed("c"), HANDSHAKE, 1, 2));
     }
 }

@@ -2,9 +2,9 @@ package io.dynamo.core.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.link.DetectorState.DetectorLimits;
 import io.dynamo.core.link.DetectorState.Observations;
+import io.dynamo.proto.MemberStatus.State;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,14 +6,13 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
-import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.proto.GetResponse;
-import io.dynamo.client.proto.Mode;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.admin.TraceMapper;
 import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
 import io.dynamo.spi.ByteStore.Sibling;
@@ -56,14 +55,14 @@ public final class ApiMapper {
                 "seen is not set; allowed: the context of a read of this key, or blind = true for a blind write");
     }
 
-    public static io.dynamo.client.proto.WriteId writeId(WriteId id) {
-        return io.dynamo.client.proto.WriteId.newBuilder()
+    public static io.dynamo.proto.WriteId writeId(WriteId id) {
+        return io.dynamo.proto.WriteId.newBuilder()
                 .setEpochMillis(id.epochMillis())
                 .setRandom(id.random())
                 .build();
     }
 
-    static WriteId writeId(io.dynamo.client.proto.WriteId id) {
+    static WriteId writeId(io.dynamo.proto.WriteId id) {
         return new WriteId(id.getEpochMillis(), id.getRandom());
     }
 
@@ -163,22 +162,5 @@ public final class ApiMapper {
                         .map(entry -> new Scanned(entry.getKey(), siblings(entry.getRead())))
                         .toList(),
                 response.getNextPage().toByteArray());
-    }
-
-    public static Mode mode(StoreMode mode) {
-        return switch (mode) {
-            case UNDECIDED -> Mode.MODE_UNSPECIFIED;
-            case LWW -> Mode.MODE_LWW;
-            case SIBLINGS -> Mode.MODE_SIBLINGS;
-        };
-    }
-
-    public static StoreMode mode(Mode mode) {
-        return switch (mode) {
-            case MODE_UNSPECIFIED -> StoreMode.UNDECIDED;
-            case MODE_LWW -> StoreMode.LWW;
-            case MODE_SIBLINGS -> StoreMode.SIBLINGS;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown mode; allowed: MODE_LWW, MODE_SIBLINGS");
-        };
     }
 }

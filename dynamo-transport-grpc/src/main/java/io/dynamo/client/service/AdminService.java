@@ -1,13 +1,9 @@
 package io.dynamo.client.service;
 
-import com.google.protobuf.ByteString;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.Health;
 import io.dynamo.client.mapping.ErrorMapper;
-import io.dynamo.client.mapping.MembershipMapper;
-import io.dynamo.client.mapping.StatusMapper;
 import io.dynamo.client.proto.AdminGrpc;
-import io.dynamo.client.proto.ChangeRequest;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;
 import io.dynamo.client.proto.InspectRequest;
@@ -16,15 +12,16 @@ import io.dynamo.client.proto.LocateRequest;
 import io.dynamo.client.proto.LocateResponse;
 import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.MembersRequest;
-import io.dynamo.client.proto.Membership;
 import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.StatusRequest;
-import io.dynamo.client.proto.StatusResponse;
-import io.dynamo.client.proto.StoreSettings;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.ChangeRequest;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.Membership;
+import io.dynamo.proto.StoreSettings;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.ClientService.Location;
 import io.dynamo.spi.ClientService.RingView;
@@ -72,7 +69,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                     .setWriteIdRetentionMillis(ring.writeIdRetention().toMillis())
                     .setDigest(ring.digest())
                     .setStoreDefaults(StoreSettings.newBuilder().setN(ring.defaultN()));
-            node.admin().stores().forEach(store -> response.addStores(StatusMapper.message(store)));
+            node.admin().stores().forEach(store -> response.addStores(MembershipMapper.message(store)));
             if (!request.hasKnownDigest() || request.getKnownDigest() != ring.digest()) {
                 ring.members().forEach(member -> response.addMembers(member(member)));
                 ring.preferenceLists()
@@ -115,10 +112,10 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+    public void status(StatusRequest request, StreamObserver<ClusterStatus> answer) {
         try {
             ClientService node = services.node(request.getCluster());
-            answerLater(answer, node.admin().status(), status -> StatusMapper.message(status, node.ringDigest()));
+            answerLater(answer, node.admin().status(), Function.identity());
         } catch (RuntimeException e) {
             answer.onError(ErrorMapper.ofRead(e));
         }
@@ -153,17 +150,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     public void inspect(InspectRequest request, StreamObserver<InspectResponse> answer) {
         try {
             ClientService node = services.node(request.getCluster());
-            Question<?> question = Question.fromBytes(request.getQuestion().toByteArray());
-            // The caller's rights were checked for the field.
-            if (!question.reveals().equals(request.getStore())) {
-                throw new IllegalArgumentException(
-                        "store = \"" + request.getStore() + "\"; allowed: \"" + question.reveals() + "\"");
-            }
             answerLater(
                     answer,
-                    ((Inspection) node.admin()).ask(request.getMember(), question),
+                    ((Inspection) node.admin()).ask(request.getMember(), request.getRequest()),
                     done -> InspectResponse.newBuilder()
-                            .setAnswer(ByteString.copyFrom(question.writeAnswer(done)))
+                            .setResponse(done)
                             .setRing(node.ringDigest())
                             .build());
         } catch (RuntimeException e) {

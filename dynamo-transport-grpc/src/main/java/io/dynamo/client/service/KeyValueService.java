@@ -22,6 +22,7 @@ import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
@@ -54,7 +55,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
         services.admit(request, 0, answer, call -> {
             ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
+                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
             return CompletableFuture.completedFuture(
                     OpenResponse.newBuilder().setGeneration(store.generation()).build());
         });
@@ -65,7 +66,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
+                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
             if (request.getComplete()) {
@@ -84,7 +85,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
+                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
             RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
             return store.keys(
                             request.getPage().toByteArray(),
@@ -103,7 +104,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode()));
+                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
             List<Option> given = new ArrayList<>(List.of(OptionMapper.options(request.getOptions())));
             if (!request.getAfter().isEmpty()) {
                 given.add(Option.after(request.getAfter()));
@@ -124,7 +125,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
+                        services.store(
+                                request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode())),
                         request.getKey(),
                         new Content(request.getValue().toByteArray(), null),
                         request.getSeen(),
@@ -141,7 +143,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.store(request.getCluster(), request.getStore(), ApiMapper.mode(request.getMode())),
+                        services.store(
+                                request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode())),
                         request.getKey(),
                         new Content(null, ApiMapper.remains(request.getRemains())),
                         request.getSeen(),

@@ -5,8 +5,10 @@ import com.google.protobuf.Message;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.DeleteRequest;
+import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.service.CallsService;
+import io.dynamo.internal.admin.Inspection;
 import io.dynamo.spi.ClientService;
 import io.dynamo.transport.grpc.Rights.Right;
 import io.grpc.Attributes;
@@ -46,7 +48,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         READ_AND_WRITE,
         /** The right admin, and the right to write if the request names a store. */
         ADMIN_AND_WRITE,
-        /** The right admin, and the right to read if the request names a store. */
+        /** The right admin, and the right to read the store whose contents the response would show. */
         ADMIN_AND_READ
     }
 
@@ -156,7 +158,9 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
      */
     Message check(List<String> names, String method, Message request) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("store");
-        String store = field == null ? Rights.ALL : (String) request.getField(field);
+        String store = request instanceof InspectRequest inspect
+                ? Inspection.reveals(inspect.getRequest())
+                : field == null ? Rights.ALL : (String) request.getField(field);
         boolean mayWrite = rights.allow(names, Right.WRITE, store);
         Rule rule = isTracedWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
         String missing = missing(names, rule, store, mayWrite);

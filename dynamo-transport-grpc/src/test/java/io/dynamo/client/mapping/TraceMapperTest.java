@@ -3,6 +3,7 @@ package io.dynamo.client.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Trace;
+import io.dynamo.internal.admin.TraceMapper;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -15,10 +15,10 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.client.proto.AdminGrpc;
-import io.dynamo.client.proto.InspectRequest;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminRequest.Events;
+import io.dynamo.proto.AdminRequest.Subtree;
 import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
 import io.grpc.CallOptions;
@@ -167,45 +167,34 @@ class ClientTlsIT {
         try (DynamoNode open = DynamoNode.open(config);
                 DynamoClient asShop = DynamoClient.connect(client(port, shop, trust));
                 DynamoClient asOperator = DynamoClient.connect(client(port, operator, trust))) {
-            Function<Question<?>, Object> ask = question ->
-                    ((Inspection) asOperator.admin()).ask(open.id(), question).join();
+            Function<AdminRequest.Builder, Object> ask = request -> ((Inspection) asOperator.admin())
+                    .ask(open.id(), request.build())
+                    .join();
 
             assertThatThrownBy(() -> ((Inspection) asShop.admin())
-                            .ask("a", new Question.Owners())
+                            .ask("a", about("").setOwners(true).build())
                             .join())
                     .hasMessageContaining("the right admin");
-            assertThat(ask.apply(new Question.Get("prices", "k", true))).isNotNull();
-            assertThat(ask.apply(new Question.Events(2, 0, "wages", List.of(), false)))
+            assertThat(ask.apply(about("prices").setWithValues(true).setGet("k")))
                     .isNotNull();
-            for (Question<?> revealing : List.of(
-                    new Question.Get("wages", "k", true),
-                    new Question.Get("wages", "k", false),
-                    new Question.Roots("wages"),
-                    new Question.Tree("wages", 0, ""),
-                    new Question.Leaves("wages", 0, "", List.of()),
-                    new Question.Keys("wages", new byte[0]),
-                    new Question.Events(1, 0, "wages", List.of("k"), false),
-                    new Question.Events(1, 0, "wages", List.of("k"), true))) {
+            assertThat(ask.apply(about("wages").setEvents(Events.newBuilder().setFeed(2))))
+                    .isNotNull();
+            for (AdminRequest.Builder revealing : List.of(
+                    about("wages").setWithValues(true).setGet("k"),
+                    about("wages").setGet("k"),
+                    about("wages").setRoots(true),
+                    about("wages").setTree(Subtree.newBuilder().setPartition(0)),
+                    about("wages").setLeaves(Subtree.newBuilder()),
+                    about("wages").setKeys(ByteString.EMPTY),
+                    about("wages").setEvents(Events.newBuilder().setFeed(1).addAllKeys(List.of("k"))),
+                    about("wages")
+                            .setWithValues(true)
+                            .setEvents(Events.newBuilder().setFeed(1).addAllKeys(List.of("k"))))) {
                 assertThatThrownBy(() -> ask.apply(revealing)).hasMessageContaining("to read store wages");
             }
 
-            ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
-                    .keyManager(operator.cert().toFile(), operator.key().toFile())
-                    .trustManager(trust.toFile())
-                    .build();
-            ManagedChannel channel =
-                    Grpc.newChannelBuilder("127.0.0.1:" + port, credentials).build();
-            InspectRequest forged = InspectRequest.newBuilder()
-                    .setMember("a")
-                    .setStore("prices")
-                    .setQuestion(ByteString.copyFrom(new Question.Get("wages", "k", true).toBytes()))
-                    .build();
-            try {
-                assertThatThrownBy(() -> AdminGrpc.newBlockingStub(channel).inspect(forged))
-                        .hasMessageContaining("INVALID_ARGUMENT: store");
-            } finally {
-                channel.shutdownNow();
-            }
+            // Sizes cover all stores, whichever the request names.
+            assertThatThrownBy(() -> ask.apply(about("prices").setSize(0))).hasMessageContaining("only members");
         }
     }
 
@@ -252,5 +241,9 @@ class ClientTlsIT {
                 .build();
         ClientCalls.blockingUnaryCall(
                 channel, call, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), Empty.getDefaultInstance());
+    }
+
+    private static AdminRequest.Builder about(String store) {
+        return AdminRequest.newBuilder().setStore(store);
     }
 }

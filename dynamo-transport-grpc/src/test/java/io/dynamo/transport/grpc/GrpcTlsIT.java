@@ -160,13 +160,13 @@ class GrpcTlsIT {
 
         try (DynamoNode node = DynamoNode.open(member)) {
             assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("set the same cluster.secret");
-            assertThat(node.view().members()).hasSize(1);
+            assertThat(node.status().getMembersList()).hasSize(1);
         }
         try (LocalCluster one = DynamoNode.local(1, member.with("cluster.secret", "known to members"))) {
             DynamoNode node = one.node("a");
             assertThatThrownBy(() -> DynamoNode.open(joiner)).hasMessageContaining("it has another cluster.secret");
             try (DynamoNode joined = DynamoNode.open(joiner.with("cluster.secret", "known to members"))) {
-                assertThat(node.view().members()).hasSize(2);
+                assertThat(node.status().getMembersList()).hasSize(2);
                 assertThat(joined.health().live()).isTrue();
             }
         }

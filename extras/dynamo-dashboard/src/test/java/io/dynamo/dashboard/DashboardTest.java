@@ -15,8 +15,8 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.dashboard.http.Json;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.proto.AdminRequest;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Proxy;
@@ -137,7 +137,7 @@ class DashboardTest {
         store.put("old", "1", Option.w(3));
         get("/stores/wages/api/data/old");
         eventually(() -> assertThat(get("/stores/wages/api/versions/old")).contains("(1 bytes)"));
-        for (int i = 0; i < Question.Events.KEYS_MAX; i++) {
+        for (int i = 0; i < Inspection.WATCHED_MAX; i++) {
             get("/stores/wages/api/data/other" + i);
         }
 
@@ -211,8 +211,8 @@ class DashboardTest {
                 new Class<?>[] {ClusterAdmin.class, Inspection.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("ask")
-                            && !((Question<?>) arguments[1]).reveals().isEmpty()) {
-                        deniedFeeds.addAndGet(arguments[1] instanceof Question.Events ? 1 : 0);
+                            && !Inspection.reveals((AdminRequest) arguments[1]).isEmpty()) {
+                        deniedFeeds.addAndGet(((AdminRequest) arguments[1]).hasEvents() ? 1 : 0);
                         return CompletableFuture.failedFuture(new SecurityException("lacks the right to read"));
                     }
                     return method.invoke(admin, arguments);

@@ -9,10 +9,11 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterStatus;
-import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.NodeStatus;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -159,18 +160,22 @@ public final class Backup {
             stores.forEach((name, mode) -> checks.add(new DropCheck(name, SavedKey.open(dynamo, name, mode))));
             BackupWriter writer = new BackupWriter(out, stores);
             if (only.isEmpty()) {
-                long copies = status.nodes().stream()
-                        .mapToLong(node -> node.usage().keys())
+                long copies = status.getNodesList().stream()
+                        .mapToLong(node -> node.getKeys())
                         .sum();
                 total = copies
                         / Math.min(
-                                status.nodes().size(),
-                                status.membership().quorum("").n());
+                                status.getNodesList().size(),
+                                status.getMembership().getQuorums(0).getN());
             }
             for (DropCheck check : checks) {
                 // A scan would define a dropped store again.
                 check.verify("backup");
-                save(check.name(), Objects.requireNonNull(stores.get(check.name())), status.restoreLimits(), writer);
+                save(
+                        check.name(),
+                        Objects.requireNonNull(stores.get(check.name())),
+                        MembershipMapper.restoreLimits(status),
+                        writer);
                 check.verify("backup");
             }
             Summary summary = new Summary(List.copyOf(stores.keySet()), keys, completeBefore);
@@ -187,13 +192,15 @@ public final class Backup {
             while (true) {
                 Instant asked = Instant.now();
                 ClusterStatus status = pace.status();
-                List<String> unknown = new ArrayList<>(status.silent());
-                status.nodes().stream().filter(NodeStatus::isCountingHints).forEach(node -> unknown.add(node.id()));
-                Instant time = status.nodes().stream()
-                        .flatMap(node -> node.hints().stream())
-                        .map(hints -> asked.minus(hints.oldest()))
+                List<String> unknown = new ArrayList<>(status.getSilentList());
+                status.getNodesList().stream()
+                        .filter(NodeStatus::getCountingHints)
+                        .forEach(node -> unknown.add(node.getId()));
+                Instant time = status.getNodesList().stream()
+                        .flatMap(node -> node.getHintsList().stream())
+                        .map(hints -> asked.minusMillis(hints.getOldestMillis()))
                         .reduce(start, BinaryOperator.minBy(Comparator.naturalOrder()));
-                if (mayDegrade && !status.silent().isEmpty()) {
+                if (mayDegrade && !status.getSilentList().isEmpty()) {
                     return status;
                 }
                 if ((unknown.isEmpty() && time.equals(start)) || !await(waitingFor(unknown))) {
@@ -214,8 +221,9 @@ public final class Backup {
 
         private Map<String, StoreMode> stores(ClusterStatus status) {
             Map<String, StoreMode> stores = new TreeMap<>();
-            status.nodes().stream()
-                    .flatMap(node -> node.stores().stream())
+            status.getNodesList().stream()
+                    .flatMap(node -> node.getStoresList().stream())
+                    .map(MembershipMapper::store)
                     .filter(store -> store.mode() != StoreMode.UNDECIDED)
                     .forEach(store -> stores.putIfAbsent(store.name(), store.mode()));
             if (!stores.keySet().containsAll(only)) {

@@ -5,7 +5,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.admin.ClusterStatus;
+import io.dynamo.proto.ClusterStatus;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -61,7 +61,7 @@ final class Pace {
 
     boolean areAllUp() {
         try {
-            return status().silent().isEmpty();
+            return status().getSilentList().isEmpty();
         } catch (DynamoException e) {
             return false;
         }
@@ -89,8 +89,8 @@ final class Pace {
     /** Returns the number of requests that the members have served; 0 while none answers. */
     private long requests() {
         try {
-            return status().nodes().stream()
-                    .mapToLong(node -> node.requests().reads() + node.requests().writes())
+            return status().getNodesList().stream()
+                    .mapToLong(node -> node.getReads() + node.getWrites())
                     .sum();
         } catch (DynamoException e) {
             return 0;

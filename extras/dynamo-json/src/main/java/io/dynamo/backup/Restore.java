@@ -13,6 +13,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.Stores;
+import io.dynamo.internal.admin.MembershipMapper;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -238,7 +239,7 @@ public final class Restore {
         Run(Dynamo dynamo) {
             this.dynamo = dynamo;
             this.pace = new Pace(dynamo, patience, isFullSpeed);
-            this.limits = pace.status().restoreLimits();
+            this.limits = MembershipMapper.restoreLimits(pace.status());
         }
 
         Summary restore() throws IOException {

@@ -58,7 +58,7 @@ final class MonitoringServer implements AutoCloseable {
     }
 
     private boolean isRecovering() {
-        return node.flatMap(opened -> opened.view().recovery()).isPresent();
+        return node.filter(opened -> opened.status().hasRecovery()).isPresent();
     }
 
     private static void send(HttpCall call, boolean isMet, Health health) {

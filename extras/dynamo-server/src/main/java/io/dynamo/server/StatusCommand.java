@@ -1,10 +1,11 @@
 package io.dynamo.server;
 
-import io.dynamo.api.admin.ClusterStatus.Finding;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.internal.StatusReport;
-import io.dynamo.internal.StatusReport.Figures;
-import io.dynamo.internal.StatusReport.Node;
+import io.dynamo.internal.admin.PlainValues;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.Finding;
+import io.dynamo.proto.MembershipMember;
+import io.dynamo.proto.NodeStatus;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,28 +45,28 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws ExecutionException, InterruptedException {
-        StatusReport report;
+        ClusterStatus status;
         try (DynamoClient client = dynamo.connect()) {
-            report = StatusReport.of(
-                    client.admin().status().toCompletableFuture().get());
+            status = client.admin().status().toCompletableFuture().get();
         }
         if (isJson) {
-            dynamo.out().println(JsonMapper.shared().writeValueAsString(report));
+            dynamo.out().println(JsonMapper.shared().writeValueAsString(PlainValues.of(status)));
         } else {
-            print(report, dynamo.out());
+            print(status, dynamo.out());
         }
-        return report.healthy() ? ExitCode.OK : ExitCode.SOFTWARE;
+        return status.getHealthy() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static void print(StatusReport report, PrintWriter out) {
-        if (report.healthy()) {
+    private static void print(ClusterStatus status, PrintWriter out) {
+        if (status.getHealthy()) {
             out.println("OK       All members are up, and no partition lacks a copy.");
         }
-        report.problems().forEach(problem -> print("PROBLEM", problem, out));
-        report.notes().forEach(note -> print("NOTE", note, out));
+        status.getProblemsList().forEach(problem -> print("PROBLEM", problem, out));
+        status.getNotesList().forEach(note -> print("NOTE", note, out));
         out.println();
         List<List<String>> rows = Stream.concat(
-                        Stream.of(COLUMNS), report.nodes().stream().map(StatusCommand::row))
+                        Stream.of(COLUMNS),
+                        status.getMembership().getMembersList().stream().map(member -> row(status, member)))
                 .toList();
         String format = IntStream.range(0, COLUMNS.size())
                 .map(column -> rows.stream()
@@ -79,21 +80,26 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static void print(String kind, Finding finding, PrintWriter out) {
-        out.printf(Locale.ROOT, "%-8s %s%n         %s%n", kind, finding.what(), finding.advice());
+        out.printf(Locale.ROOT, "%-8s %s%n         %s%n", kind, finding.getWhat(), finding.getAdvice());
     }
 
-    private static List<String> row(Node node) {
-        List<String> row = new ArrayList<>(List.of(node.id(), node.state(), node.address(), node.zone()));
+    private static List<String> row(ClusterStatus status, MembershipMember member) {
+        String id = member.getId();
+        List<String> row =
+                new ArrayList<>(List.of(id, status.getStatesOrThrow(id), member.getAddress(), member.getZone()));
         row.replaceAll(cell -> cell.isEmpty() ? "-" : cell);
-        Figures figures = node.figures();
+        NodeStatus node = status.getNodesList().stream()
+                .filter(one -> one.getId().equals(id))
+                .findFirst()
+                .orElse(null);
         row.addAll(
-                figures == null
+                node == null
                         ? Collections.nCopies(COLUMNS.size() - row.size(), "?")
                         : List.of(
-                                String.format(Locale.ROOT, "%,d", figures.keys()),
-                                size(figures.storageBytes()),
-                                size(figures.heapBytes()) + " of " + size(figures.heapBytesMax()),
-                                figures.version()));
+                                String.format(Locale.ROOT, "%,d", node.getKeys()),
+                                size(node.getStorageBytes()),
+                                size(node.getHeapBytes()) + " of " + size(node.getHeapBytesMax()),
+                                node.getVersion()));
         return row;
     }
 

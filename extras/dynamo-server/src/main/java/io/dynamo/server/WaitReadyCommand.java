@@ -2,8 +2,8 @@ package io.dynamo.server;
 
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.admin.ClusterStatus;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.ConfigUnits;
 import java.time.Duration;
 import java.util.Objects;
@@ -109,15 +109,13 @@ final class WaitReadyCommand implements Callable<Integer> {
     }
 
     private static Optional<String> obstacle(ClusterStatus status) {
-        if (!status.silent().isEmpty()) {
-            return Optional.of("no answer from " + String.join(", ", status.silent()));
+        if (!status.getSilentList().isEmpty()) {
+            return Optional.of("no answer from " + String.join(", ", status.getSilentList()));
         }
-        return status.nodes().stream()
-                .filter(node -> !node.health().ready() || node.isCountingHints())
-                .map(node -> node.id()
-                        + (node.health().ready()
-                                ? " is counting its hints"
-                                : " reports: " + node.health().problem()))
+        return status.getNodesList().stream()
+                .filter(node -> !node.getReady() || node.getCountingHints())
+                .map(node ->
+                        node.getId() + (node.getReady() ? " is counting its hints" : " reports: " + node.getProblem()))
                 .findFirst();
     }
 }

@@ -41,7 +41,7 @@ class StatusCommandIT {
                     .contains("N is 3, but the cluster has 1 member.")
                     .containsPattern("\na +up +" + cluster.seed() + " +- +0 ");
             assertThat(json.at("/healthy").booleanValue()).isTrue();
-            assertThat(json.at("/nodes/0/address").stringValue()).isEqualTo(cluster.seed());
+            assertThat(json.at("/membership/members/0/address").stringValue()).isEqualTo(cluster.seed());
         }
     }
 

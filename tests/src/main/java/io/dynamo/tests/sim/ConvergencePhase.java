@@ -117,9 +117,7 @@ final class ConvergencePhase {
 
     private String problem(String id) {
         NodeCore core = cluster.core(id);
-        return core == null
-                ? "down"
-                : core.health().problem() + " " + core.view().recovery();
+        return core == null ? "down" : core.health().problem() + " " + core.recovery();
     }
 
     /** The checks below rely on the configured N. */
@@ -170,7 +168,7 @@ final class ConvergencePhase {
 
     private boolean isRecovering(String id) {
         NodeCore core = cluster.core(id);
-        return core == null || core.view().recovery().isPresent();
+        return core == null || core.recovery().isPresent();
     }
 
     /** Waits until all hints and missed writes are delivered. */

@@ -138,7 +138,7 @@ final class DiskLosses {
     }
 
     private boolean reportsRecovery(NodeCore core) {
-        return core.view().recovery().isEmpty();
+        return core.recovery().isEmpty();
     }
 
     /**

@@ -7,8 +7,6 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
@@ -17,6 +15,8 @@ import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.Members;
 import io.dynamo.testkit.internal.SimulatedSettings;
@@ -157,10 +157,10 @@ final class InvariantChecker {
     void seesAllUp(String id) {
         DynamoNode node = cluster.node(id);
         if (node != null) {
-            for (MemberStatus member : node.view().members()) {
-                if (member.state() != State.UP && member.state() != State.SELF) {
-                    violated("VIEW node " + id + " shows " + member.id() + " as " + member.state()
-                            + " although nothing is wrong: " + member.why());
+            for (MemberStatus member : node.status().getMembersList()) {
+                if (member.getState() != State.UP && member.getState() != State.SELF) {
+                    violated("VIEW node " + id + " shows " + member.getId() + " as " + member.getState()
+                            + " although nothing is wrong: " + member.getWhy());
                 }
             }
         }

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
-import io.dynamo.api.admin.BackgroundWorkStatus;
-import io.dynamo.api.admin.BackgroundWorkStatus.Kind;
-import io.dynamo.api.admin.BackgroundWorkStatus.Work;
 import io.dynamo.core.admission.BackgroundThrottle;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.proto.BackgroundWork;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
@@ -17,11 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Background work is reported, and slows down while requests are slow (Dynamo §6.5). */
 class BackgroundWorkTest {
 
-    private static Work work(TestCluster cluster, String id, Kind kind) {
-        return cluster.node(id).backgroundWork().work().stream()
-                .filter(work -> work.kind() == kind)
-                .findFirst()
-                .orElseThrow();
+    private static BackgroundWork work(TestCluster cluster) {
+        return cluster.node("a").status().getBackgroundWork();
     }
 
     /** Starts three nodes; c is down and has missed the given number of 1 KiB writes through a. */
@@ -38,23 +33,25 @@ class BackgroundWorkTest {
     @Test
     void handoff_isReportedAsBackgroundWork() {
         try (TestCluster cluster = owing(20)) {
-            assertThat(work(cluster, "a", Kind.HANDOFF)).isEqualTo(new Work(Kind.HANDOFF, 0, 20));
+            assertThat(work(cluster).getHandoffsDone()).isEqualTo(0);
+            assertThat(work(cluster).getHandoffsLeft()).isEqualTo(20);
 
             cluster.start("c");
             cluster.link();
             cluster.time.run(TestCluster.SECOND);
 
-            assertThat(work(cluster, "a", Kind.HANDOFF)).isEqualTo(new Work(Kind.HANDOFF, 20, 0));
-            BackgroundWorkStatus status = cluster.node("a").backgroundWork();
-            assertThat(status.node()).isEqualTo("a");
-            assertThat(status.rateFraction()).isBetween(BackgroundThrottle.BEGIN, 4 * BackgroundThrottle.BEGIN);
+            assertThat(work(cluster).getHandoffsDone()).isEqualTo(20);
+            assertThat(work(cluster).getHandoffsLeft()).isEqualTo(0);
+            assertThat(cluster.node("a").status().getId()).isEqualTo("a");
+            assertThat(work(cluster).getRateFraction())
+                    .isBetween(BackgroundThrottle.BEGIN, 4 * BackgroundThrottle.BEGIN);
         }
     }
 
     @Test
     void antiEntropyAndRecovery_areReportedAsBackgroundWork() {
         try (TestCluster cluster = TestCluster.of(3, "cluster.partitions", "8")) {
-            assertThat(work(cluster, "a", Kind.RECOVERY)).isEqualTo(new Work(Kind.RECOVERY, 8, 0));
+            assertThat(cluster.node("a").status().getRecovery().getPartitions()).isEqualTo(0);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             cluster.kill("a");
             cluster.noticeSilence();
@@ -62,12 +59,11 @@ class BackgroundWorkTest {
             cluster.start("a");
             cluster.link();
 
-            assertThat(work(cluster, "a", Kind.RECOVERY)).isEqualTo(new Work(Kind.RECOVERY, 0, 8));
-            cluster.time.runUntil(
-                    () -> work(cluster, "a", Kind.COMPARISON).left() > 0, TestCluster.SECOND.multipliedBy(2));
+            assertThat(cluster.node("a").status().getRecovery().getPartitions()).isEqualTo(8);
+            cluster.time.runUntil(() -> work(cluster).getComparisonsRunning() > 0, TestCluster.SECOND.multipliedBy(2));
             cluster.network.heal();
-            cluster.time.runUntil(() -> work(cluster, "a", Kind.RECOVERY).left() == 0, Duration.ofSeconds(60));
-            assertThat(work(cluster, "a", Kind.COMPARISON).done()).isGreaterThanOrEqualTo(16);
+            cluster.time.runUntil(() -> cluster.core("a").recovery().isEmpty(), Duration.ofSeconds(60));
+            assertThat(work(cluster).getComparisonsDone()).isGreaterThanOrEqualTo(16);
         }
     }
 
@@ -87,12 +83,12 @@ class BackgroundWorkTest {
             cluster.start("c");
             cluster.time.run(Duration.ofSeconds(19));
 
-            assertThat(cluster.node("a").backgroundWork().rateFraction()).isLessThan(0.1);
-            assertThat(cluster.node("a").backgroundWork().p99()).isPresent();
-            assertThat(work(cluster, "a", Kind.HANDOFF).left()).isGreaterThan(500);
+            assertThat(work(cluster).getRateFraction()).isLessThan(0.1);
+            assertThat(work(cluster).getP99Nanos()).isPositive();
+            assertThat(work(cluster).getHandoffsLeft()).isGreaterThan(500);
             cluster.time.run(Duration.ofSeconds(40));
-            assertThat(work(cluster, "a", Kind.HANDOFF).left()).isZero();
-            assertThat(cluster.node("a").backgroundWork().rateFraction())
+            assertThat(work(cluster).getHandoffsLeft()).isZero();
+            assertThat(work(cluster).getRateFraction())
                     .as("what the next work begins with")
                     .isEqualTo(BackgroundThrottle.BEGIN);
         }

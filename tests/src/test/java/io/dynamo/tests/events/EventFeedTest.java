@@ -9,10 +9,12 @@ import io.dynamo.api.inspect.NodeEvent.EventsLost;
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
-import io.dynamo.internal.Question.Batch;
-import io.dynamo.internal.Question.Events;
+import io.dynamo.internal.admin.EventMapper;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminRequest.Events;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.AdminResponse.Batch;
 import io.dynamo.tests.scripted.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,14 +33,15 @@ class EventFeedTest {
         cluster.close();
     }
 
-    private <A> CompletableFuture<A> ask(Question<A> question) {
-        CompletableFuture<A> answer = ((Inspection) cluster.node("a").admin()).ask("b", question);
+    private CompletableFuture<Batch> ask(AdminRequest request) {
+        CompletableFuture<Batch> answer =
+                ((Inspection) cluster.node("a").admin()).ask("b", request).thenApply(AdminResponse::getEvents);
         cluster.time.run(Duration.ofMillis(100));
         return answer;
     }
 
-    private static Events events(long feed, long received) {
-        return new Events(feed, received, "notes", List.of("k"), true);
+    private static AdminRequest events(long feed, long received) {
+        return events(feed, received, List.of("k"), true);
     }
 
     private Batch fetch(long received) {
@@ -50,7 +53,11 @@ class EventFeedTest {
     }
 
     private static <E> List<E> all(Batch batch, Class<E> type) {
-        return batch.events().stream().filter(type::isInstance).map(type::cast).toList();
+        return batch.getEventsList().stream()
+                .map(EventMapper::event)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     private static String lastValue(Batch batch) {
@@ -109,7 +116,7 @@ class EventFeedTest {
         }
 
         Batch full = fetch(1);
-        assertThat(events(1, 1).writeAnswer(full).length).isBetween(128 << 10, 140 << 10);
+        assertThat(full.getSerializedSize()).isBetween(128 << 10, 140 << 10);
         assertThat(all(full, EventsLost.class)).singleElement().matches(lost -> lost.count() >= 37);
         assertThat(lastValue(fetch(2))).startsWith("49x");
     }
@@ -124,19 +131,19 @@ class EventFeedTest {
         cluster.time.run(Duration.ofSeconds(11));
 
         assertThat(cluster.core("b").events().isHeard(RequestDone.class)).isFalse();
-        assertThat(fetch(1).number()).as("a new feed").isEqualTo(1);
+        assertThat(fetch(1).getNumber()).as("a new feed").isEqualTo(1);
     }
 
     @Test
-    void feed_withWatchedKeys_isNotGivenToAQuestionThatNeedsNoRight() {
-        assertThat(ask(new Events(1, 0, "notes", List.of("k"), false))).isCompleted();
+    void feed_withWatchedKeys_isNotGivenToARequestThatNeedsNoRight() {
+        assertThat(ask(events(1, 0, List.of("k"), false))).isCompleted();
 
-        assertThat(ask(new Events(1, 1, "notes", List.of(), false))).isCompletedExceptionally();
+        assertThat(ask(events(1, 1, List.of(), false))).isCompletedExceptionally();
     }
 
     @Test
     void comparison_showsNoTreeOfAnotherStore() {
-        Events withoutRights = new Events(2, 1, "notes", List.of(), false);
+        AdminRequest withoutRights = events(2, 1, List.of(), false);
         ask(withoutRights);
         fetch(0);
         List<String> path = List.of("notes/root", "wages/root", "wages/3");
@@ -150,5 +157,14 @@ class EventFeedTest {
         assertThat(all(ask(withoutRights).getNow(null), ReplicasCompared.class))
                 .flatMap(ReplicasCompared::path)
                 .containsExactly("hidden");
+    }
+
+    private static AdminRequest events(long feed, long received, List<String> keys, boolean withValues) {
+        return AdminRequest.newBuilder()
+                .setStore("notes")
+                .setWithValues(withValues)
+                .setEvents(
+                        Events.newBuilder().setFeed(feed).setReceived(received).addAllKeys(keys))
+                .build();
     }
 }

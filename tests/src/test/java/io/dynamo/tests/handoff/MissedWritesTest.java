@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.QuorumException;
-import io.dynamo.api.admin.MemberStatus;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.metrics.NodeMetrics;
+import io.dynamo.proto.MemberStatus;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
@@ -275,10 +275,10 @@ class MissedWritesTest {
         try (TestCluster cluster = owing()) {
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             new NodeMetrics(cluster.node("a")).bindTo(registry);
-            MemberStatus c = cluster.node("a").view().members().get(2);
-            assertThat(c.id()).isEqualTo("c");
-            assertThat(c.missedWrites()).isEqualTo(1);
-            assertThat(c.hints()).isZero();
+            MemberStatus c = cluster.node("a").status().getMembersList().get(2);
+            assertThat(c.getId()).isEqualTo("c");
+            assertThat(c.getMissedWrites()).isEqualTo(1);
+            assertThat(c.getHints()).isZero();
             assertThat(registry.get("dynamo.missed-writes.waiting")
                             .tag("target", "c")
                             .gauge()

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.metrics.NodeMetrics;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -33,9 +33,10 @@ class ClusterViewTest {
             assertThat(states(cluster, "a")).containsExactly(State.SELF, State.UP, State.UP);
             assertThat(cluster.network.sent(ProbeRequest.class)).isEmpty();
             MemberStatus b = status(cluster, "a", "b");
-            assertThat(b.why()).isEmpty();
-            assertThat(b.lastHeard().orElseThrow()).isLessThan(TestCluster.SECOND.multipliedBy(2));
-            assertThat(b.answersWithin()).isPositive();
+            assertThat(b.getWhy()).isEmpty();
+            assertThat(b.hasLastHeardNanos()).isTrue();
+            assertThat(Duration.ofNanos(b.getLastHeardNanos())).isLessThan(TestCluster.SECOND.multipliedBy(2));
+            assertThat(b.getAnswersWithinNanos()).isPositive();
         }
     }
 
@@ -43,10 +44,10 @@ class ClusterViewTest {
     void memberAnsweringOnlyHeartbeats_isSuspectedWithinTwoSeconds() {
         try (TestCluster cluster = silent("c")) {
             MemberStatus c = status(cluster, "a", "c");
-            assertThat(c.state()).isEqualTo(State.SUSPECTED);
-            assertThat(c.why()).startsWith("no answer for ").contains("probe");
+            assertThat(c.getState()).isEqualTo(State.SUSPECTED);
+            assertThat(c.getWhy()).startsWith("no answer for ").contains("probe");
             assertThat(cluster.node("a").figures().suspicions()).isEqualTo(1);
-            assertThat(status(cluster, "b", "c").state()).as("b did not ask").isEqualTo(State.UP);
+            assertThat(status(cluster, "b", "c").getState()).as("b did not ask").isEqualTo(State.UP);
             assertThat(cluster.node("a").health().missing()).as("it is linked").isEmpty();
         }
     }
@@ -69,7 +70,7 @@ class ClusterViewTest {
     void suspectedMember_isAskedByAWrite_thatNeedsIt() {
         try (TestCluster cluster = silent("c")) {
             cluster.network.heal();
-            assertThat(status(cluster, "a", "c").state()).isEqualTo(State.SUSPECTED);
+            assertThat(status(cluster, "a", "c").getState()).isEqualTo(State.SUSPECTED);
 
             var put = cluster.text("a").async().put("other", "v", Context.none(), Option.w(3));
             cluster.time.run(Duration.ofMillis(10));
@@ -82,8 +83,8 @@ class ClusterViewTest {
     void suspectedMember_thatIsBack_isFoundByAProbe() {
         try (TestCluster cluster = silent("c")) {
             cluster.network.heal();
-            cluster.time.runUntil(() -> status(cluster, "a", "c").state() == State.UP, Duration.ofSeconds(3));
-            assertThat(status(cluster, "a", "c").why()).isEmpty();
+            cluster.time.runUntil(() -> status(cluster, "a", "c").getState() == State.UP, Duration.ofSeconds(3));
+            assertThat(status(cluster, "a", "c").getWhy()).isEmpty();
         }
     }
 
@@ -105,11 +106,11 @@ class ClusterViewTest {
             cluster.kill("b");
             cluster.noticeSilence();
             MemberStatus b = status(cluster, "a", "b");
-            assertThat(b.state()).isEqualTo(State.UNREACHABLE);
-            assertThat(b.why()).startsWith("no answer for ");
+            assertThat(b.getState()).isEqualTo(State.UNREACHABLE);
+            assertThat(b.getWhy()).startsWith("no answer for ");
             cluster.start("b");
             cluster.link();
-            assertThat(status(cluster, "a", "b").state())
+            assertThat(status(cluster, "a", "b").getState())
                     .as("a link is believed at once")
                     .isEqualTo(State.UP);
         }
@@ -121,7 +122,7 @@ class ClusterViewTest {
             cluster.network.heal();
             cluster.restart("c");
             cluster.time.run(Duration.ofMillis(400));
-            assertThat(status(cluster, "a", "c").state()).isEqualTo(State.UP);
+            assertThat(status(cluster, "a", "c").getState()).isEqualTo(State.UP);
         }
     }
 
@@ -136,14 +137,14 @@ class ClusterViewTest {
     }
 
     private static List<State> states(TestCluster cluster, String of) {
-        return cluster.node(of).view().members().stream()
-                .map(MemberStatus::state)
+        return cluster.node(of).status().getMembersList().stream()
+                .map(MemberStatus::getState)
                 .toList();
     }
 
     private static MemberStatus status(TestCluster cluster, String of, String member) {
-        return cluster.node(of).view().members().stream()
-                .filter(one -> one.id().equals(member))
+        return cluster.node(of).status().getMembersList().stream()
+                .filter(one -> one.getId().equals(member))
                 .findFirst()
                 .orElseThrow();
     }

@@ -35,7 +35,7 @@ class ReadinessTest {
 
             cluster.awaitReady("a", LIMIT);
 
-            assertThat(cluster.node("a").view().recovery()).isPresent();
+            assertThat(cluster.core("a").recovery()).isPresent();
             assertThat(cluster.text("a").get("k").value()).contains("one");
         }
     }

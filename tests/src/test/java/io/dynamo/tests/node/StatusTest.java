@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.Context;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterStatus;
-import io.dynamo.api.admin.ClusterStatus.Finding;
-import io.dynamo.api.admin.NodeStatus;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.Finding;
+import io.dynamo.proto.NodeStatus;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class StatusTest {
     }
 
     private static List<String> problems(ClusterStatus status) {
-        return status.problems().stream().map(Finding::what).toList();
+        return status.getProblemsList().stream().map(Finding::getWhat).toList();
     }
 
     @Test
@@ -43,12 +43,12 @@ class StatusTest {
 
             ClusterStatus status = status(cluster, "a");
 
-            assertThat(status.problems()).isEmpty();
-            assertThat(status.notes()).isEmpty();
-            assertThat(status.nodes())
-                    .extracting(node -> node.requests().writes())
+            assertThat(status.getProblemsList()).isEmpty();
+            assertThat(status.getNotesList()).isEmpty();
+            assertThat(status.getNodesList())
+                    .extracting(node -> node.getWrites())
                     .containsExactly(0L, 1L, 0L);
-            assertThat(status.nodes().get(1).requests().latencies().values()).containsExactly(1L);
+            assertThat(status.getNodesList().get(1).getLatenciesMap().values()).containsExactly(1L);
         }
     }
 
@@ -69,9 +69,9 @@ class StatusTest {
                             .limit(3)
                             .anyMatch(owner -> owner.id().equals("c")))
                     .count();
-            assertThat(status.silent()).containsExactly("c");
+            assertThat(status.getSilentList()).containsExactly("c");
             assertThat(problems(status)).first().asString().startsWith("c is down");
-            assertThat(problems(status).subList(1, status.problems().size()))
+            assertThat(problems(status).subList(1, status.getProblemsList().size()))
                     .containsExactly(
                             owned + " partitions have 2 of 3 copies.", "Writes of 1 key wait for c, for up to 5 s.");
         }
@@ -83,7 +83,7 @@ class StatusTest {
             cluster.network.lose(sent -> sent.touches("b") && sent.touches("c"));
             cluster.time.run(Duration.ofSeconds(5));
 
-            assertThat(status(cluster, "a").silent()).isEmpty();
+            assertThat(status(cluster, "a").getSilentList()).isEmpty();
             assertThat(problems(status(cluster, "a")))
                     .satisfiesExactly(
                             b -> assertThat(b).startsWith("b is seen by a, but not by c"),
@@ -106,16 +106,17 @@ class StatusTest {
             var unused = cluster.starting("d").thenRun(() -> cluster.engine("d").failsReads = true);
             cluster.time.run(Duration.ofSeconds(5));
 
-            NodeStatus counting = status(cluster, "d").of("d").orElseThrow();
-            assertThat(counting.isCountingHints()).isTrue();
+            NodeStatus counting = report(status(cluster, "d"), "d");
+            assertThat(counting.getCountingHints()).isTrue();
 
             cluster.engine("d").failsReads = false;
             cluster.time.run(Duration.ofSeconds(5));
-            NodeStatus counted = status(cluster, "a").of("d").orElseThrow();
-            assertThat(counted.isCountingHints()).isFalse();
-            assertThat(counted.hints()).singleElement().satisfies(hints -> {
-                assertThat(hints.count()).isEqualTo(300);
-                assertThat(hints.oldest()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
+            NodeStatus counted = report(status(cluster, "a"), "d");
+            assertThat(counted.getCountingHints()).isFalse();
+            assertThat(counted.getHintsList()).singleElement().satisfies(hints -> {
+                assertThat(hints.getCount()).isEqualTo(300);
+                assertThat(Duration.ofMillis(hints.getOldestMillis()))
+                        .isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
             });
         }
     }
@@ -148,5 +149,12 @@ class StatusTest {
             assertThatThrownBy(() -> admin.status().toCompletableFuture().getNow(null))
                     .hasCauseInstanceOf(UnavailableException.class);
         }
+    }
+
+    private static NodeStatus report(ClusterStatus status, String id) {
+        return status.getNodesList().stream()
+                .filter(node -> node.getId().equals(id))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -62,7 +62,7 @@ class DamageTest {
             cluster.time.run(REPAIR);
 
             assertThat(cluster.engine("c").entries(KeySpace.RECORDS)).hasSize(KEYS - 1);
-            assertThat(cluster.node("c").view().recovery().orElseThrow().partitions())
+            assertThat(cluster.core("c").recovery().orElseThrow().getPartitions())
                     .isEqualTo(1);
         }
     }

@@ -10,11 +10,11 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
@@ -53,7 +53,7 @@ class DiskLossRecoveryTest {
             assertThat(cluster.node("a").health().serving())
                     .as("the others answer for it")
                     .isTrue();
-            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("b", "c")));
+            assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "b", "c"));
             cluster.text("b").put("other", "two", Context.none(), Option.w(3));
             assertThat(cluster.text("a").get("k", Option.r(1)).siblings()).containsExactly("one");
             assertThatThrownBy(() -> cluster.text("b").get("k", Option.r(3)))
@@ -93,7 +93,7 @@ class DiskLossRecoveryTest {
             cluster.start("b");
             cluster.time.run(TestCluster.SECOND);
 
-            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("c")));
+            assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "c"));
             assertThat(cluster.node("a").health().ready()).isFalse();
             cluster.text("a").put("k", "one", Context.none(), Option.w(2));
             assertThatThrownBy(() -> cluster.text("a").get("k", Option.r(1))).isInstanceOf(QuorumException.class);
@@ -231,7 +231,7 @@ class DiskLossRecoveryTest {
                     .noneMatch(sent -> ((HandshakeResponse) sent.message()).accepted());
             cluster.engine("b").releaseWrites();
             cluster.time.run(TestCluster.SECOND);
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);
             assertThat(cluster.node("a").health().missing()).containsExactly("c");
         }
@@ -248,7 +248,7 @@ class DiskLossRecoveryTest {
             cluster.time.run(Duration.ofSeconds(20));
 
             assertThat(cluster.node("a").health().problem()).contains("limits.value");
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .as("it does not deny what it lost")
                     .hasValue(8);
             assertThatThrownBy(() -> cluster.text("a").get("k", Option.r(1))).isInstanceOf(QuorumException.class);
@@ -302,7 +302,7 @@ class DiskLossRecoveryTest {
             cluster.kill("c");
             wipe(cluster, "a");
             cluster.time.run(Duration.ofSeconds(10));
-            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("c")));
+            assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "c"));
             assertThat(cluster.node("a").health().problem()).contains("waits for [c]");
             assertThat(cluster.node("a").health().serving())
                     .as("R = 2, and only b answers")
@@ -327,7 +327,7 @@ class DiskLossRecoveryTest {
             cluster.start("a");
             cluster.time.run(Duration.ofSeconds(20));
 
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);
             assertThatThrownBy(() -> cluster.text("a").get("k", Option.r(1))).isInstanceOf(QuorumException.class);
             cluster.network.heal();
@@ -393,7 +393,7 @@ class DiskLossRecoveryTest {
             wipe(cluster, "a");
             cluster.time.run(LIMIT);
 
-            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("b")));
+            assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "b"));
         }
     }
 
@@ -406,7 +406,7 @@ class DiskLossRecoveryTest {
             letIn(cluster, "a");
             wipe(cluster, "a");
             letIn(cluster, "a");
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);
             cluster.network.heal();
 

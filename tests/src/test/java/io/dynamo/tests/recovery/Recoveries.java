@@ -2,7 +2,7 @@ package io.dynamo.tests.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.admin.RecoveryProgress;
+import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ final class Recoveries {
     private Recoveries() {}
 
     static Optional<RecoveryProgress> recoveryProgress(TestCluster cluster, String id) {
-        return cluster.node(id).view().recovery();
+        return cluster.core(id).recovery();
     }
 
     static void catchUp(TestCluster cluster, String... ids) {
@@ -37,5 +37,12 @@ final class Recoveries {
         } finally {
             cluster.network.heal();
         }
+    }
+
+    static RecoveryProgress progress(int partitions, String... waitingFor) {
+        return RecoveryProgress.newBuilder()
+                .setPartitions(partitions)
+                .addAllWaitingFor(List.of(waitingFor))
+                .build();
     }
 }

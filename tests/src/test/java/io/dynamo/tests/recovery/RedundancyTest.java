@@ -43,7 +43,7 @@ class RedundancyTest {
     void fallbackLosesItsHint_noNodeIsReadyUntilTheOwnersHaveCompared() {
         restartEmpty(fallback);
         cluster.time.run(A_WHILE);
-        assertThat(cluster.node(fallback).view().recovery()).isEmpty();
+        assertThat(cluster.core(fallback).recovery()).isEmpty();
         assertThat(readyNodes()).isEmpty();
 
         cluster.network.heal();
@@ -55,7 +55,7 @@ class RedundancyTest {
     void ownerLosesItsCopy_hintArrivesAfterItsRecovery_ownersCompareAgain() {
         restartEmpty(owner);
         cluster.time.run(A_WHILE);
-        assertThat(cluster.node(owner).view().recovery()).isEmpty();
+        assertThat(cluster.core(owner).recovery()).isEmpty();
         assertThat(readyNodes()).isEmpty();
 
         cluster.network.heal();

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
+import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
@@ -45,7 +45,7 @@ class RestoredDirectoryTest {
                     .isPresent();
             cluster.link();
 
-            assertThat(recoveryProgress(cluster, "a")).hasValue(new RecoveryProgress(8, List.of("b", "c")));
+            assertThat(recoveryProgress(cluster, "a")).hasValue(Recoveries.progress(8, "b", "c"));
             assertThat(older.detectedRollback).as("is kept now").isEmpty();
             assertThat(cluster.text("a").get("k", Option.r(2)).siblings()).containsExactly("one");
             assertThatThrownBy(() -> cluster.text("b").get("k", Option.r(3))).hasMessageContaining("RECOVERING");
@@ -68,7 +68,7 @@ class RestoredDirectoryTest {
             restartOn(cluster, "a", older.copy());
             cluster.link();
 
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);
             cluster.network.heal();
             catchUp(cluster, "a");
@@ -108,7 +108,7 @@ class RestoredDirectoryTest {
             restartOn(cluster, "a", copy);
             cluster.link();
 
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(8);
             assertThatThrownBy(() -> cluster.text("b").get("k", Option.r(3))).hasMessageContaining("RECOVERING");
             cluster.network.heal();
@@ -349,7 +349,7 @@ class RestoredDirectoryTest {
             cluster.link();
             cluster.time.run(TestCluster.SECOND.multipliedBy(30));
 
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::partitions))
+            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
                     .hasValue(1);
             assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(written.get(lagging));
             cluster.network.heal();

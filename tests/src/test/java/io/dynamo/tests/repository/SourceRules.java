@@ -136,7 +136,7 @@ final class SourceRules {
             if (BANNED_PACKAGE.matcher(name).find()) {
                 report(node.getPackage(), "package " + name + ": name it after what it does");
             }
-            if (path.startsWith("dynamo-api/src/main/") && !name.equals("io.dynamo.internal")) {
+            if (path.startsWith("dynamo-api/src/main/") && !name.startsWith("io.dynamo.internal")) {
                 node.getTypeDecls().forEach(type -> requireJavadoc(type, false));
             }
             return super.visitCompilationUnit(node, unused);

@@ -89,7 +89,7 @@ class SimulatedClusterTest {
         cluster.wipe("b");
         cluster.restart("b");
         assertThat(cluster.settle()).isTrue();
-        assertThat(cluster.runUntil(() -> cluster.node("b").view().recovery().isEmpty(), Duration.ofSeconds(30)))
+        assertThat(cluster.runUntil(() -> cluster.core("b").recovery().isEmpty(), Duration.ofSeconds(30)))
                 .isTrue();
         cluster.isolate("b");
         assertThat(cluster.await(store("b").get("k", Option.r(1)), SOON).siblings())
@@ -122,7 +122,7 @@ class SimulatedClusterTest {
         cluster.goBack("b");
         cluster.restart("b");
         cluster.run(SOON);
-        assertThat(Objects.requireNonNull(cluster.node("b")).view().recovery())
+        assertThat(Objects.requireNonNull(cluster.core("b")).recovery())
                 .as("refuses to serve from an older state")
                 .isPresent();
         cluster.heal();

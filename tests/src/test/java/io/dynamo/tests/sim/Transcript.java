@@ -8,8 +8,6 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteResult;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.ring.StoredKey;
@@ -27,6 +25,8 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -167,9 +167,11 @@ final class Transcript {
 
     /** Records the state of a member as a node sees it. */
     void view(String id, String member) {
-        for (MemberStatus one : Objects.requireNonNull(cluster.node(id)).view().members()) {
-            if (one.id().equals(member)) {
-                say(id + " sees " + member + ": " + one.state() + (one.why().isEmpty() ? "" : ", " + one.why()));
+        for (MemberStatus one :
+                Objects.requireNonNull(cluster.node(id)).status().getMembersList()) {
+            if (one.getId().equals(member)) {
+                say(id + " sees " + member + ": " + one.getState()
+                        + (one.getWhy().isEmpty() ? "" : ", " + one.getWhy()));
             }
         }
     }
@@ -177,13 +179,13 @@ final class Transcript {
     /** Records which partitions a node still has to recover. */
     void lacks(String id) {
         Optional<RecoveryProgress> lacks =
-                Objects.requireNonNull(cluster.node(id)).view().recovery();
+                Objects.requireNonNull(cluster.core(id)).recovery();
         say(
                 lacks.isEmpty()
                         ? id + " answers all reads"
-                        : id + " answers no reads in " + lacks.get().partitions()
+                        : id + " answers no reads in " + lacks.get().getPartitions()
                                 + " partitions until it has compared them with "
-                                + String.join(", ", lacks.get().waitingFor()));
+                                + String.join(", ", lacks.get().getWaitingForList()));
     }
 
     /** Runs an action without recording it. */

@@ -323,7 +323,7 @@ class VectorPruningTest {
             cluster.time.run(Duration.ofSeconds(30));
 
             cluster.network.lose(missed);
-            cluster.time.runUntil(() -> cluster.node(wiped).view().recovery().isEmpty(), LONG_ENOUGH);
+            cluster.time.runUntil(() -> cluster.core(wiped).recovery().isEmpty(), LONG_ENOUGH);
 
             assertThat(forgotten(cluster, wiped)).isEqualTo(1);
             assertThat(cluster.values(wiped, "k")).containsExactly("newest");

@@ -7,12 +7,10 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
-import io.dynamo.api.admin.BackgroundWorkStatus;
+import io.dynamo.proto.BackgroundWork;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -85,9 +83,8 @@ final class PacedLoad {
     /** Returns the number of records that a and b still have to send to c. */
     long left() {
         return Stream.of("a", "b")
-                .flatMap(node -> cluster.node(node).backgroundWork().work().stream())
-                .filter(work -> work.kind() == BackgroundWorkStatus.Kind.HANDOFF)
-                .mapToLong(BackgroundWorkStatus.Work::left)
+                .mapToLong(
+                        node -> cluster.node(node).status().getBackgroundWork().getHandoffsLeft())
                 .sum();
     }
 
@@ -139,7 +136,7 @@ final class PacedLoad {
         Histogram written = puts.getIntervalHistogram();
         all.add(read);
         all.add(written);
-        BackgroundWorkStatus status = cluster.node("a").backgroundWork();
+        BackgroundWork status = cluster.node("a").status().getBackgroundWork();
         System.err.printf(
                 Locale.ROOT,
                 "%s: gets p50 %d, p99 %d, longest %d us; puts p50 %d, p99 %d, longest %d us; share %.3f by p99 %d us (quiet %d), %d left%n",
@@ -150,15 +147,11 @@ final class PacedLoad {
                 written.getValueAtPercentile(50),
                 written.getValueAtPercentile(99),
                 written.getMaxValue(),
-                status.rateFraction(),
-                micros(status.p99()),
-                micros(status.baselineP99()),
+                status.getRateFraction(),
+                status.getP99Nanos() / 1_000,
+                status.getBaselineP99Nanos() / 1_000,
                 left());
-        return status.rateFraction();
-    }
-
-    private static long micros(Optional<Duration> time) {
-        return TimeUnit.NANOSECONDS.toMicros(time.orElse(Duration.ZERO).toNanos());
+        return status.getRateFraction();
     }
 
     private void send(long dueNanos) {

@@ -8,6 +8,8 @@ import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.proto.NodeStatus;
+import java.io.IOException;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -18,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class ApiJson {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
+            .addMixIn(NodeStatus.class, AsBytes.class)
             .addMixIn(Context.class, AsToken.class)
             .addMixIn(ClusterChange.class, ByFields.class)
             .build();
@@ -26,6 +29,18 @@ final class ApiJson {
     @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
     @JsonSubTypes({@JsonSubTypes.Type(MemberChange.class), @JsonSubTypes.Type(StoreQuorum.class)})
     private interface ByFields {}
+
+    /** A status travels as protobuf. */
+    abstract static class AsBytes {
+
+        @JsonValue
+        abstract byte[] toByteArray();
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static NodeStatus parseFrom(byte[] bytes) throws IOException {
+            return NodeStatus.parseFrom(bytes);
+        }
+    }
 
     /** A context travels as its token. */
     abstract static class AsToken {

@@ -9,10 +9,10 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.examples.dashboard.control.DemoNode;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -71,8 +71,8 @@ record EmbeddedAccess(DynamoNode node) implements DemoNode {
     }
 
     @Override
-    public ClusterView view() {
-        return node.view();
+    public NodeStatus view() {
+        return node.status();
     }
 
     @Override

@@ -101,8 +101,8 @@ class OverviewPageIT extends PageFixture {
     private static void assertWaitingAsTheNodesSay(Page page, LocalCluster cluster) {
         Awaitility.await().pollInSameThread().atMost(Duration.ofSeconds(40)).untilAsserted(() -> {
             long keys = Stream.of("a", "b", "d")
-                    .flatMap(id -> cluster.node(id).view().members().stream())
-                    .mapToLong(member -> member.hints() + member.missedWrites())
+                    .flatMap(id -> cluster.node(id).status().getMembersList().stream())
+                    .mapToLong(member -> member.getHints() + member.getMissedWrites())
                     .sum();
             assertThat(page.textContent("#waits .figure")).isEqualTo(keys + " keys");
         });

@@ -4,9 +4,9 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -62,8 +62,8 @@ final class LocalNodes implements Nodes {
     }
 
     @Override
-    public Optional<ClusterView> view(String id) {
-        return running(id).map(DynamoNode::view);
+    public Optional<NodeStatus> view(String id) {
+        return running(id).map(DynamoNode::status);
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ interface Nodes extends AutoCloseable {
     Store<AddWinsCart> carts(String id);
 
     /** Returns a node's view of the members; empty if it is not running. */
-    Optional<ClusterView> view(String id);
+    Optional<NodeStatus> view(String id);
 
     /** Returns the running nodes. */
     List<DynamoNode> running();

@@ -1,9 +1,9 @@
 package io.dynamo.examples.cart;
 
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.MemberStatus.State;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.MemberStatus.State;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ record NodesView(boolean canStop, List<NodeView> nodes) {
 
         static NodeView of(Nodes nodes, String id) {
             Health health = nodes.health(id);
-            Optional<ClusterView> view = nodes.view(id);
+            Optional<NodeStatus> view = nodes.view(id);
             return new NodeView(
                     health.node(),
                     health.live(),
@@ -53,9 +53,9 @@ record NodesView(boolean canStop, List<NodeView> nodes) {
                     view.map(NodeView::others).orElse(List.of()));
         }
 
-        private static List<Other> others(ClusterView view) {
-            return view.members().stream()
-                    .filter(member -> member.state() != State.SELF)
+        private static List<Other> others(NodeStatus view) {
+            return view.getMembersList().stream()
+                    .filter(member -> member.getState() != State.SELF)
                     .map(Other::of)
                     .toList();
         }
@@ -71,11 +71,11 @@ record NodesView(boolean canStop, List<NodeView> nodes) {
     record Other(String node, State state, @Nullable String why, long hints, long missedWrites) {
         static Other of(MemberStatus member) {
             return new Other(
-                    member.id(),
-                    member.state(),
-                    member.why().isEmpty() ? null : member.why(),
-                    member.hints(),
-                    member.missedWrites());
+                    member.getId(),
+                    member.getState(),
+                    member.getWhy().isEmpty() ? null : member.getWhy(),
+                    member.getHints(),
+                    member.getMissedWrites());
         }
     }
 }

@@ -3,9 +3,9 @@ package io.dynamo.examples.cart;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Store;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,8 +68,8 @@ final class SingleNode implements Nodes {
     }
 
     @Override
-    public Optional<ClusterView> view(String ignored) {
-        return running.map(up -> up.node().view());
+    public Optional<NodeStatus> view(String ignored) {
+        return running.map(up -> up.node().status());
     }
 
     @Override

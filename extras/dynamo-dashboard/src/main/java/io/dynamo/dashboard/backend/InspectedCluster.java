@@ -1,15 +1,17 @@
 package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.internal.Failures;
-import io.dynamo.internal.Inspection;
-import io.dynamo.internal.Question;
-import io.dynamo.internal.Question.Batch;
-import io.dynamo.internal.Question.Events;
+import io.dynamo.internal.admin.EventMapper;
+import io.dynamo.internal.admin.Inspection;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminRequest.Events;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.AdminResponse.Batch;
+import io.dynamo.proto.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
@@ -41,13 +43,13 @@ public final class InspectedCluster implements ClusterBackend {
     private static final long MEMBERS_MILLIS = 1_000;
     private static final long ANSWER_SECONDS_MAX = 3;
 
-    /** Members refuse each other's questions for a moment when the ring changes. */
+    /** Members refuse each other's requests for a moment when the ring changes. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Supplier<ClusterAdmin> admin;
     private final String store;
     private final Optional<Function<byte[], String>> values;
-    private final WatchedKeys watched = new WatchedKeys(Events.KEYS_MAX);
+    private final WatchedKeys watched = new WatchedKeys(Inspection.WATCHED_MAX);
     private final NavigableMap<String, Feed> feeds = new ConcurrentSkipListMap<>();
 
     // Asking for the members may block one thread. Answers that arrive after the end are discarded.
@@ -101,12 +103,12 @@ public final class InspectedCluster implements ClusterBackend {
                 .join();
     }
 
-    /** The events of one member. One question is under way at a time. */
+    /** The events of one member. One request is under way at a time. */
     private final class Feed {
 
         private final String member;
         private final long id = ThreadLocalRandom.current().nextLong();
-        private volatile Optional<ClusterView> view = Optional.empty();
+        private volatile Optional<NodeStatus> view = Optional.empty();
         private volatile String problem = "it has not answered yet";
         private CompletableFuture<?> fetched = CompletableFuture.completedFuture(null);
         private long received;
@@ -123,8 +125,14 @@ public final class InspectedCluster implements ClusterBackend {
         }
 
         synchronized CompletableFuture<?> fetch() {
-            fetched = fetched.thenCompose(
-                            done -> ask(member, new Events(id, received, store, watched.all(), showsValues())))
+            fetched = fetched.thenCompose(done -> ask(
+                            member,
+                            request()
+                                    .setEvents(Events.newBuilder()
+                                            .setFeed(id)
+                                            .setReceived(received)
+                                            .addAllKeys(watched.all()))))
+                    .thenApply(AdminResponse::getEvents)
                     .whenCompleteAsync(this::ended, threads)
                     .exceptionally(reported -> null);
             return fetched;
@@ -140,24 +148,28 @@ public final class InspectedCluster implements ClusterBackend {
         }
 
         private void take(Batch batch) {
-            boolean isWhole = batch.number() == received + 1;
-            received = batch.number();
+            boolean isWhole = batch.getNumber() == received + 1;
+            received = batch.getNumber();
             answeredNanos = System.nanoTime();
-            view = Optional.of(batch.view());
+            view = Optional.of(batch.getStatus());
             problem = "";
             if (!isWhole) {
                 listener.accept(new NodeEvent.EventsLost(member, Instant.now(), 0));
             }
             try {
-                batch.events().forEach(listener);
+                batch.getEventsList().stream().map(EventMapper::event).forEach(listener);
             } catch (RuntimeException e) {
                 LOG.error("the events of node {} cannot be shown", member, e);
             }
         }
     }
 
-    <A> CompletableFuture<A> ask(String member, Question<A> question) {
-        return CompletableFuture.completedFuture(question)
+    AdminRequest.Builder request() {
+        return AdminRequest.newBuilder().setStore(store).setWithValues(showsValues());
+    }
+
+    CompletableFuture<AdminResponse> ask(String member, AdminRequest.Builder request) {
+        return CompletableFuture.completedFuture(request.build())
                 .thenCompose(same -> ((Inspection) admin.get()).ask(member, same))
                 .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     }
@@ -165,10 +177,6 @@ public final class InspectedCluster implements ClusterBackend {
     static String reason(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);
         return Objects.requireNonNullElse(cause.getMessage(), "it does not answer");
-    }
-
-    String store() {
-        return store;
     }
 
     List<String> watched() {
@@ -221,14 +229,15 @@ public final class InspectedCluster implements ClusterBackend {
     public void watch(String key) {
         if (watched.all().isEmpty()) {
             // Throws without the right to read the store. With a watched key, the members would deny all events.
-            new InspectedNode(this, anyNode().view()).answer(new Question.Tree(store, 0, ""));
+            new InspectedNode(this, anyNode().view())
+                    .answer(request().setTree(AdminRequest.Subtree.getDefaultInstance()));
         }
         watched.add(key, added -> fetch(feeds.values().stream().filter(feed -> feed.view.isPresent())), evicted -> {});
     }
 
     @Override
     public int watchedMax() {
-        return Events.KEYS_MAX;
+        return Inspection.WATCHED_MAX;
     }
 
     @Override

@@ -1,15 +1,19 @@
 package io.dynamo.dashboard.backend;
 
+import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.internal.Question;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminRequest.Subtree;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,22 +21,22 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads from a member of a real cluster by asking it questions. It changes nothing.
+ * Reads from a member of a real cluster by sending it requests. It changes nothing.
  *
  * @param view the view that the member has sent last
  */
-record InspectedNode(InspectedCluster cluster, ClusterView view) implements NodeAccess {
+record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeAccess {
 
     /** Each place names all members, so an answer about more keys could exceed a frame. */
     private static final int PLACES_MAX = 200;
 
-    private <A> CompletableFuture<A> ask(Question<A> question) {
-        return cluster.ask(view.node(), question);
+    private CompletableFuture<AdminResponse> ask(AdminRequest.Builder request) {
+        return cluster.ask(view.getId(), request);
     }
 
-    <A> A answer(Question<A> question) {
+    AdminResponse answer(AdminRequest.Builder request) {
         try {
-            return ask(question).join();
+            return ask(request).join();
         } catch (CompletionException e) {
             throw Problem.of(
                             e.getCause() instanceof SecurityException ? 403 : 503,
@@ -44,19 +48,24 @@ record InspectedNode(InspectedCluster cluster, ClusterView view) implements Node
 
     @Override
     public Found get(String key) {
-        Question.Siblings read = answer(new Question.Get(cluster.store(), key, cluster.showsValues()));
-        return new Found(read.values().stream().map(cluster::text).toList(), Context.fromToken(read.context()));
+        AdminResponse.Siblings read = answer(cluster.request().setGet(key)).getGet();
+        return new Found(
+                read.getValuesList().stream()
+                        .map(ByteString::toByteArray)
+                        .map(cluster::text)
+                        .toList(),
+                Context.fromToken(read.getContext()));
     }
 
     @Override
     public List<String> keys(int max) {
         List<String> keys = new ArrayList<>();
-        byte[] next = {};
+        ByteString next = ByteString.EMPTY;
         do {
-            Question.KeyPage page = answer(new Question.Keys(cluster.store(), next));
-            keys.addAll(page.keys());
-            next = page.next();
-        } while (next.length > 0 && keys.size() < max);
+            AdminResponse.KeyPage page = answer(cluster.request().setKeys(next)).getKeys();
+            keys.addAll(page.getKeysList());
+            next = page.getNext();
+        } while (!next.isEmpty() && keys.size() < max);
         return keys.subList(0, Math.min(max, keys.size()));
     }
 
@@ -64,34 +73,50 @@ record InspectedNode(InspectedCluster cluster, ClusterView view) implements Node
     public List<PlacedKey> places(List<String> keys) {
         List<PlacedKey> places = new ArrayList<>();
         for (int from = 0; from < keys.size(); from += PLACES_MAX) {
-            places.addAll(answer(new Question.Places(
-                    cluster.store(), keys.subList(from, Math.min(from + PLACES_MAX, keys.size())))));
+            AdminRequest.Builder request = cluster.request();
+            request.getPlacesBuilder().addAllKeys(keys.subList(from, Math.min(from + PLACES_MAX, keys.size())));
+            for (AdminResponse.Place at : answer(request).getPlacesList()) {
+                places.add(new PlacedKey(at.getPosition(), at.getPartition(), at.getPreferenceListList(), at.getN()));
+            }
         }
         return places;
     }
 
     @Override
     public Membership members() {
-        return answer(new Question.Members());
+        return MembershipMapper.membership(
+                answer(cluster.request().setMembers(true)).getMembers());
     }
 
     @Override
     public Placement placement() {
-        return answer(new Question.Owners());
+        AdminResponse.Owners all = answer(cluster.request().setOwners(true)).getOwners();
+        return new Placement(all.getMembersList(), all.getOwnersList());
     }
 
     @Override
     public CompletionStage<List<Root>> roots(String store) {
-        return ask(new Question.Roots(store));
+        return ask(cluster.request().setRoots(true))
+                .thenApply(response -> response.getRootsMap().entrySet().stream()
+                        .map(root -> new Root(root.getKey(), root.getValue()))
+                        .toList());
     }
 
     @Override
     public CompletionStage<List<TreeNode>> tree(String store, int partition, String path) {
-        return ask(new Question.Tree(store, partition, path));
+        Subtree.Builder at = Subtree.newBuilder().setPartition(partition).setPath(path);
+        return ask(cluster.request().setTree(at))
+                .thenApply(response -> response.getTreeList().stream()
+                        .map(node -> new TreeNode(node.getName(), node.getHash()))
+                        .toList());
     }
 
     @Override
     public CompletionStage<List<Leaf>> leaves(String store, int partition, String path) {
-        return ask(new Question.Leaves(store, partition, path, cluster.watched()));
+        Subtree.Builder at = Subtree.newBuilder().setPartition(partition).setPath(path);
+        return ask(cluster.request().setLeaves(at.addAllKnown(cluster.watched())))
+                .thenApply(response -> response.getLeavesList().stream()
+                        .map(leaf -> new Leaf(leaf.getName(), leaf.getHash()))
+                        .toList());
     }
 }

@@ -2,12 +2,12 @@ package io.dynamo.dashboard.backend;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterView;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
+import io.dynamo.proto.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -34,7 +34,7 @@ public interface NodeAccess {
     List<PlacedKey> places(List<String> keys);
 
     /** Returns the node's view of the other members. */
-    ClusterView view();
+    NodeStatus view();
 
     /** Returns the members as this node knows them. */
     ClusterAdmin.Membership members();

@@ -4,9 +4,6 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.ClusterView;
-import io.dynamo.api.admin.MemberStatus;
-import io.dynamo.api.admin.RecoveryProgress;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
@@ -17,6 +14,9 @@ import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterState.Belief;
 import io.dynamo.dashboard.model.ClusterState.Config;
 import io.dynamo.dashboard.model.ClusterState.Members;
+import io.dynamo.proto.MemberStatus;
+import io.dynamo.proto.NodeStatus;
+import io.dynamo.proto.RecoveryProgress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
@@ -224,8 +224,8 @@ public final class ClusterWatch implements AutoCloseable {
         return nodes.stream()
                 .flatMap(id -> backend.node(id).stream())
                 .flatMap(node -> ask(node::view).stream())
-                .flatMap(view -> view.members().stream())
-                .filter(status -> status.id().equals(member));
+                .flatMap(view -> view.getMembersList().stream())
+                .filter(status -> status.getId().equals(member));
     }
 
     /** Waits for a condition. Returns false if it does not hold in time. */
@@ -245,21 +245,21 @@ public final class ClusterWatch implements AutoCloseable {
 
     private ClusterState.Node node(String id, List<String> owners) {
         long asked = clock.millis();
-        Optional<ClusterView> view = backend.node(id).flatMap(node -> ask(node::view));
+        Optional<NodeStatus> view = backend.node(id).flatMap(node -> ask(node::view));
         Map<String, Belief> believed = new TreeMap<>();
         Map<String, Long> kept = new TreeMap<>();
         Map<String, Long> missed = new TreeMap<>();
-        for (MemberStatus member : view.map(ClusterView::members).orElse(List.of())) {
-            String other = NodeIds.shown(member.id());
-            if (member.state() == MemberStatus.State.SELF) {
+        for (MemberStatus member : view.map(NodeStatus::getMembersList).orElse(List.of())) {
+            String other = NodeIds.shown(member.getId());
+            if (member.getState() == MemberStatus.State.SELF) {
                 continue;
             }
             believed.put(other, belief(id, member));
-            if (member.hints() > 0) {
-                kept.put(other, member.hints());
+            if (member.getHints() > 0) {
+                kept.put(other, member.getHints());
             }
-            if (member.missedWrites() > 0) {
-                missed.put(other, member.missedWrites());
+            if (member.getMissedWrites() > 0) {
+                missed.put(other, member.getMissedWrites());
             }
         }
         if (view.isPresent()) {
@@ -270,15 +270,15 @@ public final class ClusterWatch implements AutoCloseable {
                     .flatMap(node -> ask(() -> node.members().number()))
                     .ifPresent(number -> gossip.knows(NodeIds.shown(id), number, asked));
         }
-        int recovering = view.flatMap(ClusterView::recovery)
-                .map(RecoveryProgress::partitions)
+        int recovering = view.map(NodeStatus::getRecovery)
+                .map(RecoveryProgress::getPartitions)
                 .orElse(0);
         String unseen = view.isPresent() ? "" : backend.whyUnseen(id);
         return new ClusterState.Node(
                 NodeIds.shown(id),
                 unseen.isEmpty()
                         ? view.isPresent()
-                        : viewsOf(id, backend.ids()).anyMatch(status -> status.state() == MemberStatus.State.UP),
+                        : viewsOf(id, backend.ids()).anyMatch(status -> status.getState() == MemberStatus.State.UP),
                 unseen,
                 backend.isPaused(id),
                 backend.leaving().contains(id),
@@ -300,12 +300,15 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private Belief belief(String node, MemberStatus member) {
-        String state = member.state().name().toLowerCase(Locale.ROOT);
+        String state = member.getState().name().toLowerCase(Locale.ROOT);
         return beliefs.compute(
-                node + " " + member.id(),
+                node + " " + member.getId(),
                 (ignored, known) -> known != null && known.state().equals(state)
                         ? known
-                        : new Belief(state, clock.millis() - member.since().toMillis(), member.why()));
+                        : new Belief(
+                                state,
+                                clock.millis() - TimeUnit.NANOSECONDS.toMillis(member.getSinceNanos()),
+                                member.getWhy()));
     }
 
     @Override

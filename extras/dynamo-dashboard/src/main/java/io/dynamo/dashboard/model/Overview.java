@@ -1,10 +1,9 @@
 package io.dynamo.dashboard.model;
 
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.admin.ClusterStatus;
-import io.dynamo.api.admin.NodeStatus;
-import io.dynamo.api.admin.NodeStatus.Requests;
-import io.dynamo.internal.StatusReport;
+import io.dynamo.internal.admin.PlainValues;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,7 +38,7 @@ public final class Overview implements AutoCloseable {
      */
     public record Page(
             long nowMillis,
-            @Nullable StatusReport status,
+            @Nullable Map<String, Object> status,
             long statusMillis,
             @Nullable String failure,
             List<Point> history) {}
@@ -83,7 +82,7 @@ public final class Overview implements AutoCloseable {
     public synchronized Page page() {
         return new Page(
                 nowMillis(),
-                latest == null ? null : StatusReport.of(latest),
+                latest == null ? null : PlainValues.of(latest),
                 latestMillis,
                 failure,
                 List.copyOf(history));
@@ -121,42 +120,43 @@ public final class Overview implements AutoCloseable {
         double writes = 0;
         double failed = 0;
         int counted = 0;
-        SortedMap<Duration, Long> latencies = new TreeMap<>();
-        for (NodeStatus node : after.nodes()) {
-            NodeStatus earlier =
-                    before.of(node.id()).filter(one -> isSameRun(one, node)).orElse(null);
+        SortedMap<Long, Long> latencies = new TreeMap<>();
+        for (NodeStatus node : after.getNodesList()) {
+            NodeStatus earlier = before.getNodesList().stream()
+                    .filter(one -> isSameRun(one, node))
+                    .findFirst()
+                    .orElse(null);
             if (earlier != null) {
-                double seconds = node.uptime().minus(earlier.uptime()).toMillis() / 1_000.0;
-                Requests from = earlier.requests();
-                Requests to = node.requests();
-                reads += (to.reads() - from.reads()) / seconds;
-                writes += (to.writes() - from.writes()) / seconds;
-                failed += (to.failed() - from.failed()) / seconds;
-                to.latencies()
-                        .forEach((end, count) ->
-                                latencies.merge(end, count - from.latencies().getOrDefault(end, 0L), Long::sum));
+                double seconds = (node.getUptimeMillis() - earlier.getUptimeMillis()) / 1_000.0;
+                reads += (node.getReads() - earlier.getReads()) / seconds;
+                writes += (node.getWrites() - earlier.getWrites()) / seconds;
+                failed += (node.getFailed() - earlier.getFailed()) / seconds;
+                node.getLatenciesMap()
+                        .forEach((end, count) -> latencies.merge(
+                                end, count - earlier.getLatenciesMap().getOrDefault(end, 0L), Long::sum));
                 counted++;
             }
         }
-        boolean isPartial = counted < after.membership().members().size();
+        boolean isPartial = counted < after.getMembership().getMembersCount();
         return new Point(
                 atMillis, reads, writes, failed, percentile(latencies, 0.5), percentile(latencies, 0.99), isPartial);
     }
 
     private static boolean isSameRun(NodeStatus earlier, NodeStatus later) {
-        return later.uptime().compareTo(earlier.uptime()) > 0
-                && later.requests().reads() >= earlier.requests().reads()
-                && later.requests().writes() >= earlier.requests().writes()
-                && later.requests().failed() >= earlier.requests().failed();
+        return later.getId().equals(earlier.getId())
+                && later.getUptimeMillis() > earlier.getUptimeMillis()
+                && later.getReads() >= earlier.getReads()
+                && later.getWrites() >= earlier.getWrites()
+                && later.getFailed() >= earlier.getFailed();
     }
 
-    private static @Nullable Double percentile(SortedMap<Duration, Long> latencies, double share) {
+    private static @Nullable Double percentile(SortedMap<Long, Long> latencies, double share) {
         double left =
                 share * latencies.values().stream().mapToLong(Long::longValue).sum();
-        for (Map.Entry<Duration, Long> bucket : latencies.entrySet()) {
+        for (Map.Entry<Long, Long> bucket : latencies.entrySet()) {
             left -= bucket.getValue();
             if (bucket.getValue() > 0 && left <= 0) {
-                return bucket.getKey().toNanos() / 1e6;
+                return bucket.getKey() / 1e6;
             }
         }
         return null;

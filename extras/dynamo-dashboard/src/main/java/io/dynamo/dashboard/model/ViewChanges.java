@@ -1,9 +1,9 @@
 package io.dynamo.dashboard.model;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.EventLog.Kind;
+import io.dynamo.proto.MemberStatus.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

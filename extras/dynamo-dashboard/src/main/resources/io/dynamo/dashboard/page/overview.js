@@ -7,7 +7,7 @@ const POLL_MILLIS = 1000;
 const STALE_MILLIS = 8000;
 const WINDOW_MILLIS = { min: 60_000, max: 600_000 };
 const TONES = { up: "", copying: "is-pending", leaving: "is-pending", recovering: "is-pending", expected: "is-pending" };
-const MODES = { siblings: "keeps siblings", lww: "last write wins", undecided: "not opened yet" };
+const MODES = { MODE_SIBLINGS: "keeps siblings", MODE_LWW: "last write wins", MODE_UNSPECIFIED: "not opened yet" };
 
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const sum = (numbers) => numbers.reduce((all, one) => all + one, 0);
@@ -38,16 +38,26 @@ const table = (words, numbers, rows) => h("table", {},
   h("tbody", {}, rows.map((cells) => h("tr", {}, cells))));
 const member = (id, isGone = false) => h("span", { class: isGone ? "member gone" : "member", style: `--c:${colour(id)}` }, id);
 const storePage = (name) => `stores/${encodeURIComponent(name)}/`;
+const isOpened = ({ mode }) => mode !== "MODE_UNSPECIFIED";
+const waitingAt = (nodes) => nodes.flatMap(({ id, hints }) => hints.map((one) => ({ ...one, holder: id, keys: one.count + one.missedWrites })));
 
-function showHeader({ healthy, problems, nodes, change, stores }, isStale) {
+/** Returns the stores that any member knows, sorted by name. */
+function storesOf(nodes) {
+  const all = nodes.flatMap(({ stores }) => stores);
+  return [...new Map([...all, ...all.filter(isOpened)].map((store) => [store.name, store])).values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function showHeader({ healthy, problems, nodes, membership }, isStale) {
   const good = nodes.length === 1 ? "The node is up" : `All ${nodes.length} nodes are up`;
-  byId("health").className = `health ${isStale ? "some" : !healthy ? "bad" : change ? "some" : ""}`;
+  byId("health").className = `health ${isStale ? "some" : !healthy ? "bad" : membership.phase !== "PHASE_STABLE" ? "some" : ""}`;
   show("health", isStale ? "The state of the cluster is unknown" : healthy ? good : count(problems.length, "problem"));
-  const store = stores.find(({ mode }) => mode !== "undecided");
+  const store = storesOf(nodes).find(isOpened);
   show("closer", store && h("a", { href: storePage(store.name) }, "Ring, versions and traces"));
 }
 
-function showTiles({ nodes, shortfalls, waiting, change }, silent) {
+function showTiles({ nodes, shortfalls, silent, membership: { members, phase, moves } }) {
+  const waiting = waitingAt(nodes);
+  const moving = new Set(moves.map(({ partition }) => partition)).size;
   const tile = (id, name, value, tone, detail) => h("div", { id }, h("dt", {}, name), h("dd", { class: `figure ${tone}` }, value), h("dd", { class: "detail" }, detail));
   const short = new Set(shortfalls.flatMap(({ partitions }) => partitions)).size;
   const fewest = Math.min(...shortfalls.map(({ copies }) => copies));
@@ -56,11 +66,11 @@ function showTiles({ nodes, shortfalls, waiting, change }, silent) {
   const targets = [...new Set(waiting.map(({ target }) => target))];
   const hidden = silent.length > 0 && `unknown at ${some(silent)}`;
   show("tiles",
-    tile("answering", "Nodes that answer", `${nodes.length - silent.length} of ${nodes.length}`, silent.length ? "is-bad" : "", silent.length ? `no answer from ${some(silent)}` : "each reports for itself"),
+    tile("answering", "Nodes that answer", `${members.length - silent.length} of ${members.length}`, silent.length ? "is-bad" : "", silent.length ? `no answer from ${some(silent)}` : "each reports for itself"),
     tile("short", "Partitions with fewer than N copies", number(short), short ? "is-bad" : "", short ? `down to ${fewest} ${fewest === 1 ? "copy" : "copies"}` : "no copy is missing"),
     tile("waits", "Writes that wait", count(keys, "key"), keys ? "is-pending" : "", [keys && `for ${some(targets)}`, hidden].filter(Boolean).join("; ") || "all are delivered"),
-    change
-      ? tile("change", "Change under way", change.phase === "copying" ? "Copying" : "Switching", "is-pending", `${count(change.partitions, "partition")}; ${number(change.copiesLeft)} copies to make or check`)
+    phase !== "PHASE_STABLE"
+      ? tile("change", "Change under way", phase === "PHASE_COPYING" ? "Copying" : "Switching", "is-pending", `${count(moving, "partition")}; ${number(sum(members.map(({ copying }) => copying)))} copies to make or check`)
       : tile("change", "Change under way", "None", "", "no partition moves"));
 }
 
@@ -69,28 +79,29 @@ function showFindings({ problems, notes }) {
   show("findings", problems.map(item("problem")), notes.map(item("note")));
 }
 
-function showNodes({ nodes }) {
-  const figures = ({ keys, storageBytes, heapBytes, heapBytesMax, uptimeSeconds, version }) =>
-    [number(keys), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeSeconds), version].map(figure);
-  show("nodes", table(["Node", "State", "Address", "Zone"], ["Keys", "Disk", "Heap", "Up for", "Version"], nodes.map((node) => [
-    h("th", { scope: "row" }, member(node.id, !node.figures)),
-    h("td", { class: TONES[node.state] ?? "is-bad" }, node.state),
+function showNodes({ nodes, silent, states, membership }) {
+  const figures = ({ keys, storageBytes, heapBytes, heapBytesMax, uptimeMillis, version }) =>
+    [number(keys), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeMillis / 1000), version].map(figure);
+  show("nodes", table(["Node", "State", "Address", "Zone"], ["Keys", "Disk", "Heap", "Up for", "Version"], membership.members.map((node) => [
+    h("th", { scope: "row" }, member(node.id, silent.includes(node.id))),
+    h("td", { class: TONES[states[node.id]] ?? "is-bad" }, states[node.id]),
     h("td", { class: "host" }, node.address || "–"),
     h("td", {}, node.zone || "–"),
-    node.figures ? figures(node.figures) : h("td", { class: "unknown", colspan: 5 }, "unknown: it does not answer"),
+    nodes.filter(({ id }) => id === node.id).map(figures)[0] ?? h("td", { class: "unknown", colspan: 5 }, "unknown: it does not answer"),
   ])));
 }
 
-function showWaiting({ waiting }, silent) {
-  const rows = waiting.map(({ holder, target, keys, oldestSeconds }) =>
-    [h("td", {}, member(target, silent.includes(target))), h("td", {}, member(holder)), figure(number(keys)), figure(oldestSeconds === undefined ? "unknown" : time(oldestSeconds))]);
+function showWaiting({ nodes, silent }) {
+  const rows = waitingAt(nodes).map(({ holder, target, keys, oldestMillis }) =>
+    [h("td", {}, member(target, silent.includes(target))), h("td", {}, member(holder)), figure(number(keys)), figure(oldestMillis ? time(oldestMillis / 1000) : "unknown")]);
   const none = silent.length ? "Nothing waits at the nodes that answer." : "Nothing waits.";
   show("waiting", rows.length ? table(["For", "At"], ["Keys", "Oldest"], rows) : h("p", {}, none), silent.length > 0 && h("p", {}, `What waits at ${and(silent)} is unknown.`));
 }
 
-function showStores({ stores }) {
-  const rows = stores.map(({ name, mode, n, r, w }) =>
-    [h("th", { scope: "row" }, mode === "undecided" ? name : h("a", { href: storePage(name) }, name)), h("td", {}, MODES[mode]), [n, r, w].map(figure)]);
+function showStores({ nodes, membership: { quorums } }) {
+  const withQuorum = (one) => ({ ...one, ...(quorums.find(({ store }) => store === one.name) ?? quorums[0]) });
+  const rows = storesOf(nodes).map(withQuorum).map(({ name, mode, n, r, w }) =>
+    [h("th", { scope: "row" }, !isOpened({ mode }) ? name : h("a", { href: storePage(name) }, name)), h("td", {}, MODES[mode]), [n, r, w].map(figure)]);
   show("stores", rows.length ? table(["Store", "Concurrent writes"], ["N", "R", "W"], rows) : h("p", {}, "No store has been opened yet."));
 }
 
@@ -120,8 +131,7 @@ function draw(page, ageMillis, failure) {
   show("stale", h("b", {}, status ? "These figures are out of date. " : "Nothing is known yet. "),
     status && h("span", { "aria-hidden": "true" }, `They are ${time(ageMillis / 1000)} old. `), failure ?? "The cluster is slow to answer.");
   if (!status) return;
-  const silent = status.nodes.filter(({ figures }) => !figures).map(({ id }) => id);
-  for (const part of [showTiles, showFindings, showNodes, showWaiting, showStores]) part(status, silent);
+  for (const part of [showTiles, showFindings, showNodes, showWaiting, showStores]) part(status);
   showHeader(status, isStale);
   showChart("rates", page, [["reads", "reads", "first"], ["writes", "writes", "second"], ["failed", "failed", "failed"]], number);
   showChart("latencies", page, [["p99Millis", "99th percentile", "first"], ["p50Millis", "median", "second"]], millis);

@@ -2,20 +2,11 @@ package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.admin.ClusterAdmin.Member;
-import io.dynamo.api.admin.ClusterAdmin.Membership;
-import io.dynamo.api.admin.ClusterAdmin.Phase;
-import io.dynamo.api.admin.ClusterStatus;
-import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.NodeStatus;
-import io.dynamo.api.admin.NodeStatus.Requests;
-import io.dynamo.api.admin.NodeStatus.Usage;
-import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.dashboard.model.Overview.Point;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.NodeStatus;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,30 +16,21 @@ class OverviewTest {
     private static final Duration SLOW = Duration.ofMillis(50);
 
     private static NodeStatus node(String id, int uptimeSeconds, long fastReads, long slowWrites) {
-        return new NodeStatus(
-                "1",
-                Duration.ofSeconds(uptimeSeconds),
-                new Health(id, true, true, true, List.of(), ""),
-                new TreeMap<>(),
-                "",
-                List.of(),
-                new Usage(0, 0, 0, 0, 0),
-                new Requests(fastReads, slowWrites, 0, 0, new TreeMap<>(Map.of(FAST, fastReads, SLOW, slowWrites))),
-                List.of(),
-                List.of(),
-                false);
+        return NodeStatus.newBuilder()
+                .setId(id)
+                .setUptimeMillis(uptimeSeconds * 1_000L)
+                .setReads(fastReads)
+                .setWrites(slowWrites)
+                .putLatencies(FAST.toNanos(), fastReads)
+                .putLatencies(SLOW.toNanos(), slowWrites)
+                .build();
     }
 
     private static ClusterStatus status(NodeStatus... nodes) {
-        List<Member> members = Stream.of("a", "b")
-                .map(id -> new Member(id, id + ":1", "", true, false, 0))
-                .toList();
-        return new ClusterStatus(
-                "a",
-                new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of()),
-                List.of(nodes),
-                List.of(),
-                new RestoreLimits(1, 1, 1, 1));
+        ClusterStatus.Builder status = ClusterStatus.newBuilder().addAllNodes(List.of(nodes));
+        Stream.of("a", "b")
+                .forEach(id -> status.getMembershipBuilder().addMembersBuilder().setId(id));
+        return status.build();
     }
 
     @Test

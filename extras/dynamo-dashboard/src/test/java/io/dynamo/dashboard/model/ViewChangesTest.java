@@ -2,8 +2,8 @@ package io.dynamo.dashboard.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.api.admin.MemberStatus.State;
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.proto.MemberStatus.State;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

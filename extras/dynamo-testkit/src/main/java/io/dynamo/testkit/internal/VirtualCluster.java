@@ -375,7 +375,7 @@ public final class VirtualCluster {
     /** Returns whether a node is recovering from an empty or old disk. */
     public boolean isOnOlderDisk(String id) {
         NodeCore core = core(id);
-        return machine(id).wipes > 0 && (core == null || core.view().recovery().isPresent());
+        return machine(id).wipes > 0 && (core == null || core.recovery().isPresent());
     }
 
     public SimulatedMachine machine(String id) {

@@ -145,7 +145,7 @@ final class FaultInjector {
 
     private long waitingFor(String target, List<String> holders) {
         return watch.viewsOf(target, holders)
-                .mapToLong(member -> member.hints() + member.missedWrites())
+                .mapToLong(member -> member.getHints() + member.getMissedWrites())
                 .sum();
     }
 

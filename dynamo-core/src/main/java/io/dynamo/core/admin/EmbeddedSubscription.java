@@ -1,0 +1,51 @@
+package io.dynamo.core.admin;
+
+import io.dynamo.api.inspect.EventSubscription;
+import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.core.events.EventQueue;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.internal.Stores;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/** Connects a listener with its node. Thread: any. */
+public final class EmbeddedSubscription implements EventSubscription {
+
+    private final NodeCore core;
+    private final EventQueue queue;
+
+    public EmbeddedSubscription(NodeCore core, EventQueue queue) {
+        this.core = core;
+        this.queue = queue;
+    }
+
+    /** The first event is read on the key's lane, so that no later event is older. */
+    @Override
+    public void watch(String store, String key) {
+        Stores.checkName(store);
+        Objects.requireNonNull(key, "key");
+        StoredKey placed = place(store, key);
+        queue.watch(placed.toString(), placed.bytes());
+        var unused = core.read(placed.partition(), data -> {
+            queue.emit((node, at) -> new RecordChanged(node, at, data.replica().show(placed)));
+            return placed;
+        });
+    }
+
+    @Override
+    public void unwatch(String store, String key) {
+        Stores.checkName(store);
+        Objects.requireNonNull(key, "key");
+        queue.unwatch(place(store, key).toString());
+    }
+
+    private StoredKey place(String store, String key) {
+        return StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.partitions());
+    }
+
+    @Override
+    public void close() {
+        queue.close();
+    }
+}

@@ -1,0 +1,85 @@
+package io.dynamo.core.admin;
+
+import io.dynamo.api.UnavailableException;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.proto.PartitionSize;
+import io.dynamo.proto.PartitionSize.StoreSize;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the size of this node's copy of a partition. A small store is counted. A large one is only sampled, so that
+ * requests on the same lane do not wait long: the first digests, as these are sorted by a hash of their keys.
+ */
+final class SizeRequestHandler {
+
+    private static final int RECORDS_MAX = 256;
+    private static final int BYTES_MAX = 4 << 20;
+    /** Estimates the number of keys with a standard error of 1.6 %. */
+    private static final int DIGESTS_MAX = 4_096;
+    /** The stores of a partition share these limits, but each gets at least this part. */
+    private static final int PARTS_MAX = 32;
+
+    private SizeRequestHandler() {}
+
+    /** Returns the sizes. Throws if this node does not know them. */
+    static PartitionSize measure(NodeServices services, int partition) {
+        if (services.recovery().isAfterLoss() && services.recovery().isIncomplete(partition)) {
+            throw new UnavailableException("it is recovering partition " + partition);
+        }
+        return PartitionSize.newBuilder()
+                .addAllStores(sizes(services.engine(), partition))
+                .build();
+    }
+
+    private static List<StoreSize> sizes(StorageEngine engine, int partition) {
+        List<String> stores = new ArrayList<>();
+        String next = firstStore(engine, StoredKey.digestsOf(partition), partition);
+        while (next != null) {
+            stores.add(next);
+            next = firstStore(engine, StoredKey.endOf(StoredKey.storeRange(next, partition)), partition);
+        }
+        int parts = Math.min(stores.size(), PARTS_MAX);
+        return stores.stream()
+                .map(store -> size(engine, store, partition, parts))
+                .toList();
+    }
+
+    private static @Nullable String firstStore(StorageEngine engine, byte[] from, int partition) {
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, from, StoredKey.endOfPartition(partition))) {
+            return scan.hasNext() ? StoredKey.ofTreeKey(scan.next().getKey()).store() : null;
+        }
+    }
+
+    /** Measures a store using the given fraction of the limits. */
+    private static StoreSize size(StorageEngine engine, String store, int partition, int parts) {
+        byte[] range = StoredKey.storeRange(store, partition);
+        long keys = 0;
+        long records = 0;
+        long bytes = 0;
+        try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, range, StoredKey.endOf(range))) {
+            while (scan.hasNext()) {
+                StoredKey key = StoredKey.ofTreeKey(scan.next().getKey());
+                if (records < RECORDS_MAX / parts && bytes < BYTES_MAX / parts) {
+                    byte[] record = engine.get(KeySpace.RECORDS, key.bytes());
+                    records++;
+                    bytes += record == null ? 0 : key.bytes().length + record.length;
+                }
+                if (++keys == DIGESTS_MAX / parts) {
+                    // The position of the last digest shows what fraction was read.
+                    keys = Math.round(keys * (double) Long.MAX_VALUE / (key.treePosition() >>> 1));
+                    break;
+                }
+            }
+        }
+        return StoreSize.newBuilder()
+                .setStore(store)
+                .setKeys(keys)
+                .setBytes(Math.round((double) bytes / Math.max(1, records) * keys))
+                .build();
+    }
+}

@@ -1,0 +1,173 @@
+package io.dynamo.core.admin;
+
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.AdminRequest;
+import io.dynamo.proto.AdminResponse;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.NodeStatus;
+import io.dynamo.proto.PartitionSize;
+import io.dynamo.proto.Shortfall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** Collects what the members report: their status, their room, and the sizes of partitions. Thread: any. */
+final class StatusCollector {
+
+    /** Any client may ask, and each survey costs a request to every member. */
+    private static final int SURVEYS_MAX = 64;
+
+    private static final AdminRequest STATUS =
+            AdminRequest.newBuilder().setStatus(true).build();
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(3);
+    /** A link outlasts its node by a few seconds. A member whose link outlasts this time is up, but busy. */
+    private static final Duration LINK_LIMIT = Duration.ofSeconds(6);
+
+    private static final Duration SIZES_LIMIT = Duration.ofSeconds(10);
+
+    private final NodeCore core;
+    private final AdminRequests requests;
+    private final Supplier<Membership> members;
+    private final AtomicInteger surveys = new AtomicInteger();
+    // Fails when the node is closed, which ends its surveys without a result.
+    private final CompletableFuture<Map<String, AdminResponse>> closed = new CompletableFuture<>();
+
+    StatusCollector(NodeCore core, AdminRequests requests, Supplier<Membership> members) {
+        this.core = core;
+        this.requests = requests;
+        this.members = members;
+    }
+
+    CompletionStage<ClusterStatus> status() {
+        core.limit().stack().check();
+        if (closed.isDone()) {
+            return closed.thenApply(this::status);
+        }
+        if (surveys.incrementAndGet() > SURVEYS_MAX) {
+            surveys.decrementAndGet();
+            return CompletableFuture.failedStage(new OverloadedException(
+                    "node " + core.id() + " is collecting " + SURVEYS_MAX + " reports already: try again in a second",
+                    Duration.ofSeconds(1)));
+        }
+        return requests.askAll(STATUS, STATUS_LIMIT)
+                .whenComplete((nodes, failure) -> surveys.decrementAndGet())
+                .applyToEitherAsync(closed, this::status, core.runtime().callbacks());
+    }
+
+    private ClusterStatus status(Map<String, AdminResponse> answers) {
+        List<NodeStatus> nodes =
+                answers.values().stream().map(AdminResponse::getStatus).toList();
+        Membership membership = members.get();
+        ClusterStatus.Builder status = Diagnosis.of(membership, nodes, shortfalls(nodes, membership.quorums()))
+                .setNode(core.id())
+                .setMembership(MembershipMapper.message(membership, core.ringDigest()));
+        RestoreLimits limits = core.restoreLimits();
+        status.getRestoreLimitsBuilder()
+                .setKeyBytes(limits.keyBytes())
+                .setValueBytes(limits.valueBytes())
+                .setSiblings(limits.siblings())
+                .setTotalBytes(limits.totalBytes());
+        return status.build();
+    }
+
+    private List<Shortfall> shortfalls(List<NodeStatus> nodes, List<StoreQuorum> quorums) {
+        Map<String, Set<Integer>> recovering = new TreeMap<>();
+        nodes.stream()
+                .filter(node -> node.getLive())
+                .forEach(node -> recovering.put(node.getId(), new TreeSet<>(node.getRecoveringList())));
+        RoutingTable routing = core.routing();
+        int owners = routing.preferenceList(0).length;
+        List<Shortfall> shortfalls = new ArrayList<>();
+        for (int n : quorums.stream()
+                .mapToInt(quorum -> Math.min(quorum.n(), owners))
+                .distinct()
+                .sorted()
+                .toArray()) {
+            SortedMap<Integer, List<Integer>> byCopies = new TreeMap<>();
+            for (int partition = 0; partition < core.partitions(); partition++) {
+                int copies = 0;
+                for (Peer owner : Arrays.copyOf(routing.preferenceList(partition), n)) {
+                    Set<Integer> lacking = recovering.get(owner.id());
+                    copies += lacking == null || lacking.contains(partition) ? 0 : 1;
+                }
+                byCopies.computeIfAbsent(copies, unused -> new ArrayList<>()).add(partition);
+            }
+            byCopies.headMap(n)
+                    .forEach((copies, partitions) -> shortfalls.add(Shortfall.newBuilder()
+                            .setN(n)
+                            .setCopies(copies)
+                            .addAllPartitions(partitions)
+                            .build()));
+        }
+        return shortfalls;
+    }
+
+    /** Returns the free bytes of each member that is up; {@link Long#MAX_VALUE} if they are unknown. */
+    CompletableFuture<Map<String, Long>> freeBytes() {
+        return requests.askAll(STATUS, LINK_LIMIT).thenApply(answers -> {
+            Map<String, Long> free = new TreeMap<>();
+            Arrays.stream(core.routing().members())
+                    .filter(Peer::isLinked)
+                    .forEach(up -> free.put(up.id(), Long.MAX_VALUE));
+            answers.forEach((id, answer) -> free.put(id, answer.getStatus().getFreeBytes()));
+            return free;
+        });
+    }
+
+    /** Returns the sizes that owners report in time. Measuring is costly, so one owner measures one partition at a time. */
+    CompletableFuture<Map<Integer, PartitionSize>> sizes(List<Integer> partitions) {
+        long endNanos = core.runtime().nanoTime() + SIZES_LIMIT.toNanos();
+        Map<Integer, PartitionSize> sizes = new TreeMap<>();
+        List<Peer> failed = new ArrayList<>();
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (int partition : partitions) {
+            done = done.thenComposeAsync(
+                    previous -> measure(partition, endNanos, failed, sizes),
+                    core.firstLane().lane()::executeLater);
+        }
+        return done.thenApply(last -> sizes);
+    }
+
+    /** An owner that has failed is not asked again, as each request would wait for its timeout. */
+    private CompletableFuture<Void> measure(
+            int partition, long endNanos, List<Peer> failed, Map<Integer, PartitionSize> sizes) {
+        // Only these have all stores, whatever their N.
+        Peer owner = Arrays.stream(core.routing().preferenceList(partition))
+                .limit(core.routing().replicasMin())
+                .filter(peer -> peer.isLinked() && !failed.contains(peer))
+                .findFirst()
+                .orElse(null);
+        if (owner == null || core.runtime().nanoTime() - endNanos > 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return requests.ask(
+                        owner.id(), AdminRequest.newBuilder().setSize(partition).build())
+                .thenAccept(answer -> sizes.put(partition, answer.getSize()))
+                .exceptionallyCompose(failure -> {
+                    failed.add(owner);
+                    return measure(partition, endNanos, failed, sizes);
+                });
+    }
+
+    void close() {
+        closed.completeExceptionally(new UnavailableException("node " + core.id() + " is closed"));
+    }
+}

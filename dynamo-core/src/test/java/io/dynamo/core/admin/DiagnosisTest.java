@@ -1,0 +1,93 @@
+package io.dynamo.core.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.ClusterAdmin.Move;
+import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.Finding;
+import io.dynamo.proto.NodeStatus;
+import io.dynamo.proto.NodeStatus.Hints;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the sentences for states that are hard to bring about; {@code StatusTest} runs a cluster for the others. */
+class DiagnosisTest {
+
+    private static final NodeStatus A = node("a", "0.1.0", "");
+
+    private static NodeStatus node(String id, String version, String storageProblem, Hints... hints) {
+        return NodeStatus.newBuilder()
+                .setId(id)
+                .setVersion(version)
+                .setLive(true)
+                .setServing(true)
+                .setStorageProblem(storageProblem)
+                .addAllHints(List.of(hints))
+                .build();
+    }
+
+    private static ClusterStatus status(Phase phase, NodeStatus... nodes) {
+        Membership membership = new Membership(
+                1,
+                phase,
+                Stream.of("a", "b")
+                        .map(id -> new Member(id, id + ":1", "", true, false, 0))
+                        .toList(),
+                List.of(new Move(7, List.of(""), List.of("a"), List.of("b"), 0, 0)),
+                List.of(new StoreQuorum("", 1, 1, 1)),
+                List.of("b"),
+                List.of());
+        return Diagnosis.of(membership, List.of(nodes), List.of()).build();
+    }
+
+    @Test
+    void fullStorageAndMixedVersions_areProblems() {
+        assertThat(status(Phase.STABLE, A, node("b", "0.2.0", "its storage is full"))
+                        .getProblemsList())
+                .extracting(Finding::getWhat)
+                .containsExactly(
+                        "b refuses writes: its storage is full.",
+                        "Members run different versions: 0.1.0 (a) and 0.2.0 (b).");
+    }
+
+    @Test
+    void change_isAProblem_onlyIfASilentMemberHoldsItUp() {
+        ClusterStatus moving = status(Phase.COPYING, A, node("b", "0.1.0", ""));
+
+        assertThat(moving.getProblemsList()).isEmpty();
+        assertThat(moving.getNotesList())
+                .map(note -> note.getWhat() + " " + note.getAdvice())
+                .singleElement()
+                .asString()
+                .startsWith("A change is moving 1 partition to b. It waits for b.");
+        assertThat(status(Phase.COPYING, A).getProblemsList())
+                .extracting(Finding::getWhat)
+                .contains("A change is moving 1 partition to b, and is held up by b.");
+    }
+
+    @Test
+    void hintsForAMemberThatIsUp_areAProblem_onlyAfterAMinute() {
+        NodeStatus recent = node("b", "0.1.0", "", hints(Duration.ofSeconds(3)));
+        NodeStatus overdue = node("b", "0.1.0", "", hints(Duration.ofMinutes(3)));
+
+        assertThat(status(Phase.STABLE, A, recent).getProblemsList()).isEmpty();
+        assertThat(status(Phase.STABLE, A, overdue).getProblemsList())
+                .extracting(Finding::getWhat)
+                .containsExactly("Writes of 3 keys wait for a, for up to 3 min.");
+    }
+
+    private static Hints hints(Duration oldest) {
+        return Hints.newBuilder()
+                .setTarget("a")
+                .setCount(2)
+                .setOldestMillis(oldest.toMillis())
+                .setMissedWrites(1)
+                .build();
+    }
+}
