@@ -61,6 +61,11 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <importPaths>
+            <importPath>${project.basedir}/../dynamo-api/src/main/protobuf</importPath>
+          </importPaths>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>de.thetaphi</groupId>

@@ -68,6 +68,7 @@
                   <includes>
                     <include>io.dynamo:dynamo-api</include>
                     <include>org.jspecify:jspecify</include>
+                    <include>com.google.protobuf:protobuf-java</include>
                     <include>org.rocksdb:rocksdbjni</include>
                   </includes>
                 </bannedDependencies>

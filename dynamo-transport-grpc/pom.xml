@@ -65,6 +65,9 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
+          <importPaths>
+            <importPath>${project.basedir}/../dynamo-api/src/main/protobuf</importPath>
+          </importPaths>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

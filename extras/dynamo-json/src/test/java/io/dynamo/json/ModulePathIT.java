@@ -48,6 +48,7 @@ class ModulePathIT {
                         "io.dynamo.dashboard",
                         "io.dynamo.json",
                         "io.dynamo.metrics",
+                        "io.dynamo.proto",
                         "io.dynamo.spi");
     }
 

@@ -6,6 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MemberChange;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.proto.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,5 +37,13 @@ class ApiJsonTest {
         for (ClusterChange change : List.of(MemberChange.join("f"), new StoreQuorum("data", 3, 1, 2))) {
             assertThat(ApiJson.read(ApiJson.line(change), ClusterChange.class)).isEqualTo(change);
         }
+    }
+
+    @Test
+    void status_survivesTheRoundTrip() {
+        NodeStatus sent = NodeStatus.newBuilder().setId("a").build();
+        JsonNode received = ApiJson.read(ApiJson.line(ApiJson.tree(sent)), JsonNode.class);
+
+        assertThat(ApiJson.read(received, NodeStatus.class)).isEqualTo(sent);
     }
 }
