@@ -132,11 +132,6 @@ public final class ClusterStates {
         return current.fullName(services.settings().cluster().name());
     }
 
-    /** Returns whether the state has the addresses of the members. Those of a preset cluster may change until then. */
-    public boolean keepsAddresses() {
-        return current.number() > 0 || !services.settings().cluster().isPreset();
-    }
-
     /** Describes another cluster that has just called this node its member; empty if none has. Thread: any. */
     public String calledByStranger() {
         Call last = stranger;
@@ -325,7 +320,7 @@ public final class ClusterStates {
      * the restore of an old backup, or have no state at all.
      */
     private void callMissing() {
-        if (keepsAddresses() && isLeader(current)) {
+        if (isLeader(current)) {
             links.values().stream()
                     .filter(link -> !link.isLinked() && !link.isRemoved())
                     .forEach(this::sendTo);
@@ -448,7 +443,7 @@ public final class ClusterStates {
         for (Member member : state.members()) {
             PeerLink link = links.get(member.id());
             Address address = link == null || !link.isLinked() ? null : link.isSelf() ? ownAddress() : link.address();
-            if (keepsAddresses() && address != null && !address.equals(member.address())) {
+            if (address != null && !address.equals(member.address())) {
                 propose(state, state.moved(member.id(), address));
                 return;
             }

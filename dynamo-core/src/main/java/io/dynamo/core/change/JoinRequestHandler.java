@@ -11,6 +11,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
 import io.dynamo.core.wire.MembershipProtocol.Greeting;
@@ -62,7 +63,7 @@ final class JoinRequestHandler {
 
     void answer(String from, JoinRequest request) {
         ClusterState current = states.current();
-        if (request.cluster().equals(states.cluster()) && current.id() != 0) {
+        if (request.cluster().equals(states.cluster())) {
             // An old copy of a member's directory, from when it was alone: it learns the state as any member does.
             return;
         }
@@ -130,10 +131,8 @@ final class JoinRequestHandler {
             return "node " + services.id() + " is known as " + own + ", and this one as " + request.address()
                     + ": a loopback address works only if all nodes have one";
         }
-        if (!isMember
-                && !cluster.isPreset()
-                && current.members().size() == 1
-                && services.engine().isInMemory()) {
+        boolean losesData = services.engine().isInMemory() && !(services.engine() instanceof CloseShieldStorageEngine);
+        if (!isMember && current.members().size() == 1 && losesData) {
             return "node " + services.id() + " has no disk and no seed but itself, so after a restart it would found"
                     + " a second cluster: give all nodes the same cluster.seeds, at least two, or use a disk";
         }

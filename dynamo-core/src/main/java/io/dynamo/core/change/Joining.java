@@ -153,9 +153,13 @@ public final class Joining implements Transport.Receiver {
     }
 
     private ClusterState first(List<Member> members) {
+        return first(Origin.draw(runtime.random("cluster")), members, settings);
+    }
 
+    /** Returns the state with which a node founds a cluster. */
+    public static ClusterState first(Origin origin, List<Member> members, NodeSettings settings) {
         return ClusterState.founded(
-                        Origin.draw(runtime.random("cluster")),
+                        origin,
                         members,
                         settings.cluster().partitions(),
                         settings.store("").n())

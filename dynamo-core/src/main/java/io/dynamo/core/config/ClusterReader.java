@@ -36,7 +36,7 @@ final class ClusterReader {
             raw.problem(raw.show(Schema.PARTITIONS.name(), partitions) + "; allowed: at least " + seeds.size()
                     + ", the number of seeds");
         }
-        return new Cluster(name, secret, partitions, List.of(self), raw.read(Schema.READY_TIMEOUT), seeds, null);
+        return new Cluster(name, secret, partitions, self, raw.read(Schema.READY_TIMEOUT), seeds);
     }
 
     private Optional<Address> address(String setting, String text) {

@@ -1,6 +1,5 @@
 package io.dynamo.core.config;
 
-import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Transport;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a node.
@@ -36,29 +34,12 @@ public record NodeSettings(
      * @param name the name; nodes of other clusters are refused
      * @param secret what a node must know to join
      * @param partitions Q, the number of partitions; fixed for the life of the cluster
-     * @param members this node; if the cluster is preset, all its first members
+     * @param self this node
      * @param readyTimeout how long opening a node waits for a quorum of members
      * @param seeds the nodes that this one asks for its cluster
-     * @param preset the origin, if a program that starts all first members has named them, as a local cluster or a
-     *     simulation does; null if the seeds found the cluster
      */
     public record Cluster(
-            String name,
-            String secret,
-            int partitions,
-            List<Member> members,
-            Duration readyTimeout,
-            List<Address> seeds,
-            @Nullable Origin preset) {
-
-        public boolean isPreset() {
-            return preset != null;
-        }
-
-        /** Returns the same cluster for a node that joins it. */
-        public Cluster joining(List<Address> others) {
-            return new Cluster(name, secret, partitions, members, readyTimeout, others, null);
-        }
+            String name, String secret, int partitions, Member self, Duration readyTimeout, List<Address> seeds) {
 
         /** Returns the secret of a cluster without a configured one. It can be derived from the name of the cluster. */
         static String derivedSecret(String name) {
@@ -76,18 +57,6 @@ public record NodeSettings(
         /** Returns whether the secret was configured. */
         public boolean hasOwnSecret() {
             return !secret.equals(derivedSecret(name));
-        }
-
-        /** Returns the same cluster with preset first members. */
-        public Cluster preset(List<Member> first, Origin origin) {
-            return new Cluster(name, secret, partitions, first, readyTimeout, List.of(), origin);
-        }
-
-        /** Returns the same cluster for a node that is reached at another address. */
-        public Cluster at(Address address) {
-            Member self = members.get(0);
-            List<Member> moved = List.of(new Member(self.id(), address, self.weight(), self.zone()));
-            return new Cluster(name, secret, partitions, moved, readyTimeout, seeds, preset);
         }
     }
 
@@ -238,18 +207,17 @@ public record NodeSettings(
             Optional<Duration> timeout,
             Optional<Boolean> askAll) {}
 
-    /** Returns the same settings for another cluster. */
-    public NodeSettings with(Cluster other) {
+    /** Returns the same settings with another address, weight or zone of this node, and other seeds. */
+    public NodeSettings with(Member self, List<Address> seeds) {
+        Cluster other = new Cluster(
+                cluster.name(), cluster.secret(), cluster.partitions(), self, cluster.readyTimeout(), seeds);
         return new NodeSettings(
                 nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, profiles);
     }
 
     /** Returns this node as a member. */
     public Member self() {
-        return cluster.members().stream()
-                .filter(member -> member.id().equals(nodeId))
-                .findFirst()
-                .orElseThrow();
+        return cluster.self();
     }
 
     /** Returns the largest N of a store in a placement. */

@@ -1,7 +1,7 @@
 package io.dynamo.core.datadir;
 
 import io.dynamo.core.config.NodeSettings;
-import io.dynamo.core.ring.Origin;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.spi.NodeRuntime;
 import io.dynamo.spi.StorageEngine;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -26,8 +25,6 @@ public final class NodeIdentity {
 
     private static final String DIRECTORY = "directory";
     private static final String FORMAT = "format";
-    private static final String CLUSTER_ID = "preset.id";
-    private static final String TOKEN_KEY = "preset.token-key";
     /** Incremented with every change to the stored data, including the digest function. No other format is read. */
     private static final String CURRENT_FORMAT = "2";
 
@@ -48,63 +45,53 @@ public final class NodeIdentity {
 
     private static CompletableFuture<byte[]> identify(
             StorageEngine engine, NodeRuntime runtime, NodeSettings settings) {
-        Map<String, String> wanted = new TreeMap<>();
-        wanted.put("cluster.name", settings.cluster().name());
-        wanted.put("cluster.partitions", Integer.toString(settings.cluster().partitions()));
-        wanted.put("node.id", settings.nodeId());
-        wanted.put("ring.hash", Ring.HASH);
+        MetaStore meta = new MetaStore(engine);
         try {
-            byte[] stored = new MetaStore(engine).get(MetaKey.IDENTITY);
+            byte[] stored = meta.get(MetaKey.IDENTITY);
             if (stored != null) {
-                return compare(engine, settings, parse(stored), wanted);
+                return compare(meta, settings, parse(stored));
             }
         } catch (StorageException e) {
             return CompletableFuture.failedFuture(e);
         }
-        RandomGenerator random = runtime.random("directory");
-        byte[] directory = ByteBuffer.allocate(16)
+        byte[] directory = drawDirectory(runtime.random("directory"));
+        return meta.sync(put(new WriteBatch(), settings, directory)).thenApply(stored -> directory);
+    }
+
+    /** Returns the id for a new directory. */
+    public static byte[] drawDirectory(RandomGenerator random) {
+        return ByteBuffer.allocate(DirectoryId.BYTES)
                 .putLong(random.nextLong())
                 .putLong(random.nextLong())
                 .array();
-        wanted.put(DIRECTORY, HexFormat.of().formatHex(directory));
-        wanted.put(FORMAT, CURRENT_FORMAT);
-        wanted.putAll(StoredPlacement.of(settings));
-        Origin preset = settings.cluster().preset();
-        if (preset != null && preset.id() != 0) {
-            wanted.put(CLUSTER_ID, Long.toString(preset.id()));
-            wanted.put(TOKEN_KEY, preset.tokenKey());
-        }
-        wanted.putAll(StoredPlacement.ofFirstStores(settings));
-        WriteBatch first = put(wanted);
-        if (settings.cluster().members().size() > 1) {
-            RecoveryState.putUnknown(first);
-        }
-        return write(engine, first, directory);
     }
 
-    /** Returns the origin of the preset cluster in which the directory was first used, or {@link Origin#NONE}. */
-    static Origin origin(MetaStore meta) {
-        Map<String, String> identity = parse(Objects.requireNonNullElse(meta.get(MetaKey.IDENTITY), new byte[0]));
-        return new Origin(Long.parseLong(identity.getOrDefault(CLUSTER_ID, "0")), identity.getOrDefault(TOKEN_KEY, ""));
+    /** Adds the identity of a new directory to a batch. */
+    public static WriteBatch put(WriteBatch batch, NodeSettings settings, byte[] directory) {
+        Map<String, String> identity = configured(settings);
+        identity.put(DIRECTORY, HexFormat.of().formatHex(directory));
+        identity.put(FORMAT, CURRENT_FORMAT);
+        return MetaKey.IDENTITY.put(batch, format(identity).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static WriteBatch put(Map<String, String> identity) {
-        return MetaKey.IDENTITY.put(format(identity).getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static CompletableFuture<byte[]> write(StorageEngine engine, WriteBatch batch, byte[] directory) {
-        return new MetaStore(engine).sync(batch).thenApply(stored -> directory);
+    private static Map<String, String> configured(NodeSettings settings) {
+        Map<String, String> values = new TreeMap<>();
+        values.put("cluster.name", settings.cluster().name());
+        values.put("cluster.partitions", Integer.toString(settings.cluster().partitions()));
+        values.put("node.id", settings.nodeId());
+        values.put("ring.hash", Ring.HASH);
+        return values;
     }
 
     private static CompletableFuture<byte[]> compare(
-            StorageEngine engine, NodeSettings settings, Map<String, String> stored, Map<String, String> wanted) {
+            MetaStore meta, NodeSettings settings, Map<String, String> stored) {
         String format = stored.getOrDefault(FORMAT, "(not set)");
         if (!format.equals(CURRENT_FORMAT)) {
             return refuse("the data directory has format " + format + "; allowed: " + CURRENT_FORMAT
                     + ". Start the version that wrote it, or use an empty directory");
         }
         List<String> differences = new ArrayList<>();
-        wanted.forEach((name, value) -> {
+        configured(settings).forEach((name, value) -> {
             String before = stored.getOrDefault(name, "(not set)");
             if (!before.equals(value)) {
                 differences.add(name + " = " + value + " is configured, the data directory has " + before);
@@ -113,17 +100,17 @@ public final class NodeIdentity {
         if (!differences.isEmpty()) {
             return refuse("the data directory belongs to another node or cluster: " + String.join("; ", differences));
         }
-        differences.addAll(StoredPlacement.differences(stored, settings, engine));
-        if (!differences.isEmpty()) {
-            return refuse("the data directory was written with another placement: " + String.join("; ", differences)
+        ClusterState state = meta.contains(MetaKey.CLUSTER_STATE) ? StoredClusterState.read(meta) : null;
+        int n = settings.storeDefaults().n();
+        // The configured N counts only until it is changed on the running cluster.
+        if (state != null && n != state.firstN() && !state.latest().replicas().containsKey("")) {
+            return refuse("the data directory was written with another placement: quorum.n = " + n
+                    + " is configured, the data directory has " + state.firstN()
                     + ". Data does not follow a change of the configuration, so acknowledged writes would not be"
                     + " found: restore the setting on all nodes. Members and N change with DynamoNode.admin(), and a"
                     + " new node joins with cluster.seeds");
         }
-        byte[] directory = HexFormat.of().parseHex(stored.getOrDefault(DIRECTORY, ""));
-        Map<String, String> now = new TreeMap<>(stored);
-        now.putAll(StoredPlacement.of(settings));
-        return now.equals(stored) ? CompletableFuture.completedFuture(directory) : write(engine, put(now), directory);
+        return CompletableFuture.completedFuture(HexFormat.of().parseHex(stored.getOrDefault(DIRECTORY, "")));
     }
 
     private static CompletableFuture<byte[]> refuse(String why) {
@@ -137,7 +124,7 @@ public final class NodeIdentity {
         return text.toString();
     }
 
-    static Map<String, String> parse(byte[] text) {
+    private static Map<String, String> parse(byte[] text) {
         Map<String, String> values = new TreeMap<>();
         new String(text, StandardCharsets.UTF_8).lines().forEach(line -> {
             int equals = line.indexOf('=');

@@ -141,12 +141,9 @@ public final class RecoveryState {
     /**
      * Adds the state {@link State#UNKNOWN} to the first batch of a new directory. Otherwise, after a crash, the
      * directory would pass for one that needs no recovery.
+     *
+     * @param gained the partitions that the node has to copy in any case
      */
-    public static WriteBatch putUnknown(WriteBatch batch) {
-        return putUnknown(batch, new BitSet());
-    }
-
-    /** Adds that state for a joining node, which has to copy the partitions that it will own. */
     public static WriteBatch putUnknown(WriteBatch batch, BitSet gained) {
         return MetaKey.RECOVERY.put(batch, new Progress(State.UNKNOWN, gained).bytes());
     }

@@ -25,7 +25,8 @@ final class RolledBackStorage {
             return CompletableFuture.completedFuture(directory);
         }
         MetaStore meta = new MetaStore(engine);
-        if (StoredClusterState.read(meta, settings).currentIds().size() == 1) {
+        if (!meta.contains(MetaKey.CLUSTER_STATE)
+                || StoredClusterState.read(meta).currentIds().size() == 1) {
             return CompletableFuture.failedFuture(new StorageException(
                     found + "; there is no other member to copy it from: restore the missing files or a backup", null));
         }
@@ -34,7 +35,7 @@ final class RolledBackStorage {
                         + " partitions are rejected",
                 settings.nodeId(),
                 found);
-        BitSet owned = StoredClusterState.read(meta, settings).ownedBy(settings.nodeId(), settings::replicasMax);
+        BitSet owned = StoredClusterState.read(meta).ownedBy(settings.nodeId(), settings::replicasMax);
         return meta.sync(RecoveryState.putRolledBack(owned)).thenApply(stored -> {
             engine.acknowledgeRollback();
             return directory;

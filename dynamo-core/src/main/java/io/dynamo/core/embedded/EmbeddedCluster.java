@@ -8,12 +8,15 @@ import io.dynamo.api.admin.MemberChange;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.node.BoundTransport;
-import io.dynamo.core.ring.Origin;
+import io.dynamo.core.node.Founders;
+import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
+import io.dynamo.spi.Address;
 import io.dynamo.spi.StorageEngine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +39,6 @@ final class EmbeddedCluster implements LocalCluster {
     private static final Duration CHANGE_LIMIT = Duration.ofMinutes(10);
     private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
-    private final int founders;
     private final DynamoConfig config;
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new CopyOnWriteArrayList<>();
@@ -44,10 +46,8 @@ final class EmbeddedCluster implements LocalCluster {
     private final Map<String, StorageEngine> kept = new TreeMap<>();
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
-    private Origin origin = Origin.NONE;
 
-    private EmbeddedCluster(int founders, DynamoConfig config) {
-        this.founders = founders;
+    private EmbeddedCluster(DynamoConfig config) {
         this.config = config;
     }
 
@@ -55,7 +55,7 @@ final class EmbeddedCluster implements LocalCluster {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalArgumentException("nodes = " + nodes + "; allowed: 1 to " + NODES_MAX);
         }
-        EmbeddedCluster cluster = new EmbeddedCluster(nodes, config);
+        EmbeddedCluster cluster = new EmbeddedCluster(config);
         try {
             cluster.openAll(nodes);
             return cluster;
@@ -81,10 +81,7 @@ final class EmbeddedCluster implements LocalCluster {
                 endpoints.add(endpoint);
                 members.add(new Member(opener.settings().nodeId(), endpoint.address(), 1, ""));
             }
-            origin = origin(openers);
-            for (int i = 0; i < nodes; i++) {
-                start(openers.get(i), endpoints.get(i));
-            }
+            startAll(openers, endpoints);
         } catch (RuntimeException | Error e) {
             // Includes the transports of nodes that have not been opened yet.
             endpoints.forEach(endpoint -> endpoint.transport().close());
@@ -93,27 +90,29 @@ final class EmbeddedCluster implements LocalCluster {
         running.values().forEach(this::awaitReady);
     }
 
-    /** Returns the origin that the nodes have stored, or a new one if all their directories are empty. */
-    private Origin origin(List<NodeOpener> openers) {
+    /** Founds a cluster if all directories are empty. Otherwise the nodes with data start first, and admit the others. */
+    private void startAll(List<NodeOpener> openers, List<BoundTransport> endpoints) {
+        List<NodeOpener> empty = new ArrayList<>();
         for (NodeOpener opener : openers) {
             StorageEngine engine = opener.openEngine();
             kept.put(opener.settings().nodeId(), engine);
-            Origin stored = opener.origin(engine);
-            if (!stored.equals(Origin.NONE)) {
-                return stored;
+            if (opener.isNew(engine)) {
+                empty.add(opener);
+            } else {
+                start(opener, endpoints.get(openers.indexOf(opener)));
             }
         }
-        return openers.get(0).drawOrigin();
+        if (running.isEmpty()) {
+            Founders founders = openers.get(0).founders(members);
+            openers.forEach(opener -> opener.found(founders));
+        }
+        empty.forEach(opener -> start(opener, endpoints.get(openers.indexOf(opener))));
     }
 
     private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint) {
-        return start(opener, endpoint, withMembers(opener.settings()));
-    }
-
-    private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint, NodeSettings settings) {
         String id = opener.settings().nodeId();
         opener.use(() -> storage(id, opener));
-        EmbeddedNode node = opener.open(endpoint, settings);
+        EmbeddedNode node = opener.open(endpoint, withSeeds(opener.settings()));
         running.put(id, node);
         return node;
     }
@@ -128,14 +127,16 @@ final class EmbeddedCluster implements LocalCluster {
         return new CloseShieldStorageEngine(engine);
     }
 
-    /** Returns the settings with the addresses that were bound. */
-    private NodeSettings withMembers(NodeSettings settings) {
-        return settings.with(settings.cluster().preset(configured(settings.nodeId()), origin));
-    }
-
-    /** Returns the members that a node is configured with. A founder that has seen no change knows its cluster by them. */
-    private List<Member> configured(String id) {
-        return numberOf(id) < founders ? List.copyOf(members).subList(0, founders) : members;
+    /** Returns the settings with the address that was bound, and the other nodes as seeds. */
+    private NodeSettings withSeeds(NodeSettings settings) {
+        Member self = members.get(numberOf(settings.nodeId()));
+        List<Address> seeds = members.stream()
+                .filter(member -> member != self && !removed.contains(member.id()))
+                // A node without data asks its seeds in this order.
+                .sorted(Comparator.comparing(member -> !running.containsKey(member.id())))
+                .map(Member::address)
+                .toList();
+        return settings.with(self, seeds);
     }
 
     private static int numberOf(String id) {
@@ -277,17 +278,10 @@ final class EmbeddedCluster implements LocalCluster {
         }
         int number = members.size();
         String id = String.valueOf((char) ('a' + number));
-        // With seeds, another transport would be the default.
-        DynamoConfig own = configOf(id, number + 1, number).with("transport.type", transport());
-        int seeds = 0;
-        for (EmbeddedNode node : running.values()) {
-            Member seed = members.get(numberOf(node.id()));
-            own = own.with("cluster.seeds." + seeds++, seed.address());
-        }
-        NodeOpener opener = NodeOpener.prepare(own, network, number + 1);
+        NodeOpener opener = NodeOpener.prepare(configOf(id, number + 1, number), network, number + 1);
         BoundTransport endpoint = opener.bind();
         members.add(new Member(id, endpoint.address(), 1, ""));
-        EmbeddedNode node = start(opener, endpoint, opener.settings());
+        EmbeddedNode node = start(opener, endpoint);
         Readiness.awaitAllLinks(node, node.runtime(), READY_LIMIT);
         return node;
     }

@@ -11,10 +11,9 @@ import io.dynamo.core.config.PluginSelection;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
-import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.ring.Origin;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
 import io.dynamo.internal.SystemRuntime;
@@ -26,6 +25,7 @@ import io.dynamo.spi.StorageException;
 import io.dynamo.spi.StorageProvider;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;
+import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +62,7 @@ final class NodeOpener {
     private final Durability defaultDurability;
     private final Transport transport;
     private Supplier<StorageEngine> engines = this::openEngine;
+    private @Nullable WriteBatch firstBatch;
 
     private NodeOpener(
             NodeSettings settings,
@@ -192,17 +193,22 @@ final class NodeOpener {
         }
     }
 
-    /** Returns the origin of the cluster that an engine has served; {@link Origin#NONE} if it is new. */
-    Origin origin(StorageEngine engine) {
+    /** Returns whether no node has used an engine yet. */
+    boolean isNew(StorageEngine engine) {
         try {
-            return StoredClusterState.read(new MetaStore(engine), settings).origin();
+            return !new MetaStore(engine).contains(MetaKey.IDENTITY);
         } catch (StorageException e) {
             throw unusable(e);
         }
     }
 
-    Origin drawOrigin() {
-        return Origin.draw(runtime.random("cluster"));
+    Founders founders(List<NodeSettings.Member> members) {
+        return new Founders(members, runtime.random("cluster"));
+    }
+
+    /** Makes {@link #open} store a new cluster first. The engine must be empty. */
+    void found(Founders founders) {
+        firstBatch = founders.firstBatch(settings);
     }
 
     private StorageFailedException unusable(StorageException e) {
@@ -220,7 +226,7 @@ final class NodeOpener {
      * Opens storage and node.
      *
      * @param endpoint the started transport
-     * @param effective the settings to use; their members may differ from the configuration
+     * @param effective the settings to use; address and seeds may differ from the configuration
      */
     EmbeddedNode open(BoundTransport endpoint, NodeSettings effective) {
         StorageEngine engine;
@@ -234,6 +240,9 @@ final class NodeOpener {
                 .forEach(warning -> LOG.warn("node {}: {}", settings.nodeId(), warning));
         NodeSettings bound = withBoundAddress(effective, endpoint.address());
         try {
+            if (firstBatch != null) {
+                runtime.await(new MetaStore(engine).sync(firstBatch), START_LIMIT.toNanos());
+            }
             int lanes = LANES_PER_CORE * Runtime.getRuntime().availableProcessors();
             CompletableFuture<NodeCore> started = NodeCore.start(
                     bound, runtime, engine, endpoint, new NodeCore.Host(lanes, false, defaultDurability));
@@ -246,7 +255,7 @@ final class NodeOpener {
             release(endpoint, engine);
             throw new IllegalStateException("interrupted while node " + settings.nodeId() + " was opening", e);
         } catch (TimeoutException e) {
-            String why = silence(endpoint, engine, bound.self().address());
+            String why = silence(endpoint, engine, bound);
             release(endpoint, engine);
             throw new UnavailableException(
                     "node " + settings.nodeId() + ": " + why + " within " + START_LIMIT.toSeconds() + " s");
@@ -260,8 +269,8 @@ final class NodeOpener {
     }
 
     /** Describes what a node that did not start in time was waiting for. */
-    private String silence(BoundTransport endpoint, StorageEngine engine, Address own) {
-        List<Address> seeds = settings.cluster().seeds();
+    private static String silence(BoundTransport endpoint, StorageEngine engine, NodeSettings bound) {
+        List<Address> seeds = bound.cluster().seeds();
         if (seeds.isEmpty() || new MetaStore(engine).contains(MetaKey.CLUSTER_STATE)) {
             return "its storage did not answer";
         }
@@ -271,13 +280,17 @@ final class NodeOpener {
                 .collect(Collectors.joining("; "));
         return "none of " + seeds + " (cluster.seeds) let it join, nor did all of them start and found a cluster"
                 + (problem.isEmpty() ? "" : " (" + problem + ")")
-                + "; each member that is up must reach this node at " + own;
+                + "; each member that is up must reach this node at "
+                + bound.self().address();
     }
 
     /** A node is reached at the address that was bound, unless it names a port of its own. */
     private static NodeSettings withBoundAddress(NodeSettings settings, Address bound) {
-        return settings.self().address().port() == 0
-                ? settings.with(settings.cluster().at(bound))
+        NodeSettings.Member self = settings.self();
+        return self.address().port() == 0
+                ? settings.with(
+                        new NodeSettings.Member(self.id(), bound, self.weight(), self.zone()),
+                        settings.cluster().seeds())
                 : settings;
     }
 

@@ -126,7 +126,7 @@ final class Heartbeats {
                 stateNumber,
                 services.recovery().count(services.partitions()),
                 services.runtime().wallMillis(),
-                states.keepsAddresses() ? states.ownAddress() : null,
+                states.ownAddress(),
                 new Handshake.Definitions(services.stores().digest(), news),
                 new Handshake.Promise(services.floor().storedMillis(), canReadAll));
     }

@@ -110,7 +110,7 @@ public final class NodeCore {
         stats.subscribeTo(events());
         new EventLog(runtime()).subscribeTo(events());
         this.limit = new OperationLimit(settings().limits().inFlightMax(), "limits.in-flight", stats::shed);
-        ClusterState state = StoredClusterState.read(services.meta(), settings());
+        ClusterState state = StoredClusterState.read(services.meta());
         Links links = new Links(transport, settings(), state);
         NodeSettings.Limits limits = settings().limits();
         long totalBytes = Math.min(

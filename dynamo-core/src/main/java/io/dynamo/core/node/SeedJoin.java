@@ -27,15 +27,12 @@ final class SeedJoin {
     /** Completes when the data directory has a cluster that the node may serve. */
     static CompletableFuture<?> join(
             NodeSettings settings, NodeRuntime runtime, MetaStore meta, BoundTransport endpoint, byte[] directory) {
-        if (settings.cluster().isPreset()) {
-            return CompletableFuture.completedFuture(null);
-        }
         Joining joining = new Joining(runtime, settings, endpoint.transport(), directory);
         if (!meta.contains(MetaKey.CLUSTER_STATE) && !meta.contains(MetaKey.INCARNATION)) {
             endpoint.deliverTo(joining);
             return joining.start().thenCompose(state -> meta.sync(admitted(state, settings, directory)));
         }
-        ClusterState state = StoredClusterState.read(meta, settings);
+        ClusterState state = StoredClusterState.read(meta);
         if (state.currentIds().size() == 1) {
             endpoint.deliverTo(joining);
             return joining.confirm(state);
@@ -51,7 +48,7 @@ final class SeedJoin {
     }
 
     /** Stores the state and what the node lacks in one batch: it must never pass for an owner that has its data. */
-    private static WriteBatch admitted(ClusterState state, NodeSettings settings, byte[] directory) {
+    static WriteBatch admitted(ClusterState state, NodeSettings settings, byte[] directory) {
         WriteBatch batch = StoredClusterState.put(state);
         if (state.members().size() == 1) {
             return batch;

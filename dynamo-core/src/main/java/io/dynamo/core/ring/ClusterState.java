@@ -139,7 +139,7 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** Creates state 0 of a cluster without an id from its members, Q and default N. */
+    /** Creates a state 0 from members, Q and default N, to calculate placements. No node runs on it. */
     public static ClusterState first(List<Member> members, int partitions, int n) {
         return founded(Origin.NONE, members, partitions, n);
     }
@@ -437,11 +437,11 @@ public final class ClusterState {
 
     /** Returns the cluster's name with its id, such as {@code shop/5f0c…}, which no other cluster has. */
     public String fullName(String name) {
-        return id() == 0 ? name : name + '/' + HexFormat.of().toHexDigits(id());
+        return name + '/' + HexFormat.of().toHexDigits(id());
     }
 
     /** Returns the default N of state 0. */
-    int firstN() {
+    public int firstN() {
         return firstN;
     }
 

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public record Origin(long id, String tokenKey) {
 
-    /** The origin of a simulated cluster, which meets no other one. */
-    public static final Origin NONE = new Origin(0, "");
+    /** The origin of a state that no node runs on. */
+    static final Origin NONE = new Origin(0, "");
 
     public static Origin draw(RandomGenerator random) {
         long id = random.nextLong() | 1;

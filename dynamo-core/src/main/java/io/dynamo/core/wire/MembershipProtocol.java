@@ -30,7 +30,7 @@ public final class MembershipProtocol {
      * @param isCheckingRedundancy whether the sender has lost data, and the owners have yet to compare all partitions
      * @param copying the number of partitions whose data the sender has yet to copy
      * @param wallMillis the time on the sender's wall clock
-     * @param address the address at which others reach the sender; null in state 0 of a preset cluster
+     * @param address the address at which others reach the sender; null leaves the known one
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Handshake(

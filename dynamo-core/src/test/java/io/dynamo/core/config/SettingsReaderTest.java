@@ -55,7 +55,7 @@ final class SettingsReaderTest {
         assertThat(node.cluster().name()).isEqualTo("dynamo");
         assertThat(node.cluster().partitions()).isEqualTo(256);
         assertThat(node.cluster().readyTimeout()).isEqualTo(Duration.ofSeconds(10));
-        assertThat(node.cluster().members()).containsExactly(new Member("a", new Address("127.0.0.1", 0), 1, ""));
+        assertThat(node.self()).isEqualTo(new Member("a", new Address("127.0.0.1", 0), 1, ""));
         assertThat(node.limits())
                 .isEqualTo(new NodeSettings.Limits(
                         1024,
@@ -157,8 +157,7 @@ final class SettingsReaderTest {
     void read_singleMember_usesTheAddressOfTheTransport() throws IOException {
         LoadedConfig read = parse("node.id = x\ntransport { type = grpc, grpc { host = h, port = 7101 } }");
 
-        assertThat(read.require(List.of()).cluster().members())
-                .containsExactly(new Member("x", new Address("h", 7101), 1, ""));
+        assertThat(read.require(List.of()).self()).isEqualTo(new Member("x", new Address("h", 7101), 1, ""));
         assertThat(read.transport().config().text("host", null)).isEqualTo("h");
     }
 
@@ -240,8 +239,7 @@ final class SettingsReaderTest {
 
         assertThat(read.problems()).isEmpty();
         assertThat(read.node().cluster().seeds()).containsExactly(new Address("h", 1), new Address("i", 2));
-        assertThat(read.node().cluster().members())
-                .containsExactly(new Member("d", new Address("127.0.0.1", 0), 2, "north"));
+        assertThat(read.node().self()).isEqualTo(new Member("d", new Address("127.0.0.1", 0), 2, "north"));
     }
 
     @Test

@@ -52,6 +52,8 @@ public final class SimulatedCluster {
      * Returns a node for an application. If the node is down, this starts it and lets time pass, as {@link
      * DynamoNode#open} would. Do not use the nodes and stores from before a crash.
      *
+     * <p>All nodes are seeds. A node without data opens only while a node with data runs, or after all have been restarted.
+     *
      * @throws IllegalStateException if the node cannot start
      */
     public DynamoNode open(String id) {

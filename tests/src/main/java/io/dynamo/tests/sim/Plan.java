@@ -60,6 +60,11 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
         return new Plan(seed, profile, steps, seed, 0);
     }
 
+    /** Returns whether the nodes start on empty disks and found their cluster, as they do in one run of four. */
+    boolean isFoundedBySeeds() {
+        return new SeededRandom(seed, "founding").happens(0.25);
+    }
+
     private static Operation operation(
             int number, int client, long atNanos, SimulationProfile.Workload workload, SeededRandom random) {
         int key = random.below(workload.keys());

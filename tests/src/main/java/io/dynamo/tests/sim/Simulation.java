@@ -35,7 +35,7 @@ public final class Simulation {
 
     private Simulation(Plan plan) {
         this.plan = plan;
-        this.cluster = new VirtualCluster(plan.timingSeed(), plan.profile());
+        this.cluster = new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
         this.checker = new InvariantChecker(cluster, plan.profile());
     }
 

@@ -3,12 +3,15 @@ package io.dynamo.tests.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.StoredClusterState;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.DirectoryTableMessage;
 import io.dynamo.core.wire.MembershipProtocol.GossipMessage;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.tests.scripted.OtherMembers;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
@@ -233,7 +236,7 @@ class GossipTest {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             TestEngine first = cluster.engine("a");
             // d has lost its data, and meets only a second node with the id a.
-            cluster.network.lose(message -> message.touches("d"));
+            cluster.network.lose(message -> message.touches("d") && !message.isOfJoin());
             wipe(cluster, "d");
             cluster.time.run(TestCluster.SECOND);
             cluster.kill("a");
@@ -432,10 +435,11 @@ class GossipTest {
             wipe(cluster, "d");
             cluster.link();
             cluster.time.run(THREE_ROUNDS);
+            ClusterState four = cluster.core("a").membership().state();
             cluster.kill("a", "b", "c", "d");
             try (TestCluster three = TestCluster.unstarted(3, FEW)) {
                 for (String id : List.of("a", "b", "c")) {
-                    cluster.engine(id).forgetPlacement();
+                    cluster.engine(id).prepare(OtherMembers.of(four, List.of("a", "b", "c")));
                     three.changeEngine(id, cluster.engine(id));
                     three.start(id);
                 }
@@ -446,7 +450,7 @@ class GossipTest {
                 assertAlike(three, "a", "b", "c");
                 three.kill("a", "b", "c");
             }
-            cluster.engine("b").forgetPlacement();
+            cluster.engine("b").prepare(StoredClusterState.put(four));
             cluster.start("b");
             comeOn(cluster, "d", old);
             cluster.time.run(TestCluster.SECOND);

@@ -169,6 +169,8 @@ class TrustTest {
     @ParameterizedTest
     @ValueSource(strings = {"ops", "c"})
     void expectedName_withoutTheSecret_isNeitherBelievedNorAnswered(String name) {
+        // The address of a seed would get heartbeats, whoever has it.
+        List.of("a", "b").forEach(id -> cluster.restart(id, "cluster.seeds.0", "test:" + TestCluster.FIRST_PORT));
         Handshake ofC = cluster.network.sent(Handshake.class).stream()
                 .filter(sent -> sent.from().equals("c"))
                 .map(sent -> (Handshake) sent.message())

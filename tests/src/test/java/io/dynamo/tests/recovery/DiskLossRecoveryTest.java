@@ -106,15 +106,21 @@ class DiskLossRecoveryTest {
     }
 
     @Test
-    void firstDirectory_servesAfterTheTimeout_andRecoversIfAnEarlierOneIsKnown() {
+    void wipedNode_waitsForASeed_andRefusesReadsUntilItHasRecovered() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
             cluster.text("b").put("k", "one", Context.none(), Option.w(3));
             cluster.network.lose(message -> message.touches("a"));
-            wipe(cluster, "a");
+            cluster.kill("a");
+            cluster.changeEngine("a", new TestEngine());
+            var started = cluster.starting("a");
             cluster.time.run(Duration.ofSeconds(11));
+            assertThat(started).isNotDone();
+
+            cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
+            cluster.time.run(Duration.ofSeconds(12));
             assertThat(recoveryProgress(cluster, "a"))
-                    .as("somebody has to begin")
-                    .isEmpty();
+                    .as("after the ready timeout")
+                    .isPresent();
 
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             letIn(cluster, "a");
@@ -244,6 +250,13 @@ class DiskLossRecoveryTest {
             cluster.kill("a");
             cluster.noticeSilence();
             cluster.changeEngine("a", new TestEngine());
+            assertThatThrownBy(() -> cluster.start("a", "limits.value", "2MiB"))
+                    .hasMessageContaining("was refused: different configuration");
+            // Its settings change after a seed has admitted it, and before its first handshake.
+            cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
+            cluster.start("a");
+            cluster.kill("a");
+            cluster.network.heal();
             cluster.start("a", "limits.value", "2MiB");
             cluster.time.run(Duration.ofSeconds(20));
 
@@ -340,7 +353,7 @@ class DiskLossRecoveryTest {
     @Test
     void crashBeforeAnyVerdict_nodeRestartsAsUndecided() {
         try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            cluster.network.lose(message -> message.touches("a"));
+            cluster.network.lose(message -> message.touches("a") && !message.isOfJoin());
             wipe(cluster, "a");
             cluster.time.run(TestCluster.SECOND);
             cluster.kill("a");

@@ -19,7 +19,6 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.tests.scripted.ForgottenPlacement;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
@@ -58,28 +57,7 @@ class IdentityTest {
         }
     }
 
-    /** Other members mean other owners, and the data would not follow. */
-    @Test
-    void changedPresetMembers_areRefusedWithBothLists_untilRestored() {
-        try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.text("a").put("k", "one", Context.none(), Option.w(3));
-            cluster.kill("a");
-
-            cluster.setZones("", "east", "");
-            assertThatThrownBy(() -> cluster.start("a"))
-                    .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("another placement")
-                    .hasMessageContaining("members = a, b zone east, c is configured, the data directory has a, b, c")
-                    .hasMessageContaining("restore the setting on all nodes");
-
-            cluster.setZones("", "", "");
-            cluster.start("a");
-            cluster.link();
-            assertThat(cluster.text("a").get("k").value()).contains("one");
-        }
-    }
-
-    /** A larger N also means other owners: two new ones would outvote the one that has the data. */
+    /** A larger N means other owners: two new ones would outvote the one that has the data. */
     @Test
     void changedDefaultN_refusesTheStart_andThatOfAStoreOnlyItsOpening() {
         try (TestCluster cluster = TestCluster.of(3, "stores.notes.n", "1")) {
@@ -96,16 +74,12 @@ class IdentityTest {
     }
 
     @Test
-    void directoryWithoutAPlacement_storesTheCurrentOne() {
+    void usedDirectoryWithoutAClusterState_isRefused() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.kill("a");
-            byte[] identity = cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key());
-            cluster.engine("a").forgetPlacement();
+            cluster.engine("a").prepare(new WriteBatch().delete(KeySpace.META, MetaKey.CLUSTER_STATE.bytes()));
 
-            cluster.start("a");
-
-            assertThat(cluster.engine("a").get(KeySpace.META, ForgottenPlacement.key()))
-                    .isEqualTo(identity);
+            assertThatThrownBy(() -> cluster.start("a")).hasMessage("the data directory has no cluster state");
         }
     }
 
@@ -343,7 +317,7 @@ class IdentityTest {
             cluster.time.run(Duration.ofSeconds(5));
 
             assertThat(cluster.node("a").health().problem())
-                    .contains("node b of cluster market has answered, but this is shop");
+                    .containsPattern("node b of cluster market/\\w+ has answered, but this is shop/");
             assertThatThrownBy(() -> cluster.text("a").put("k", "one", Context.none(), Option.w(2)))
                     .isInstanceOfSatisfying(
                             DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));

@@ -15,8 +15,8 @@ import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.node.BoundTransport;
+import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.ring.RingMember;
@@ -26,6 +26,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.Transport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,7 +34,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -56,6 +60,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, Long> wallOffsetMillis = new TreeMap<>();
     private final List<NodeSettings.Member> members = new ArrayList<>();
     private final DynamoConfig config;
+    private final Set<String> hasStarted = new TreeSet<>();
     private long nextSeed = 1;
 
     private record Running(EmbeddedNode node, NodeCore core, TestRuntime runtime, Transport transport) {}
@@ -95,7 +100,7 @@ public final class TestCluster implements AutoCloseable {
         return all;
     }
 
-    /** Puts the nodes into zones, from their next start. */
+    /** Puts the nodes into zones, before their first start. */
     public void setZones(String... zones) {
         members.replaceAll(one -> new NodeSettings.Member(one.id(), one.address(), 1, zones[ids.indexOf(one.id())]));
     }
@@ -118,8 +123,19 @@ public final class TestCluster implements AutoCloseable {
                 SettingsReader.read(with(config.with("node.id", id), settings)).require(List.of());
         Transport transport = network.transport(id, FIRST_PORT + ids.indexOf(id));
         BoundTransport endpoint = new BoundTransport(transport);
+        // Only the first disk is prepared: on any later empty one, the node asks its seeds.
+        if (hasStarted.add(id) && engines.get(id).entries(KeySpace.META).isEmpty()) {
+            engines.get(id).prepare(new Founders(members, new SplittableRandom(0)).firstBatch(read));
+        }
+        NodeSettings.Member self = members.get(ids.indexOf(id));
+        List<Address> others = members.stream()
+                .filter(one -> one != self)
+                .map(NodeSettings.Member::address)
+                .toList();
+        List<Address> seeds =
+                read.cluster().seeds().isEmpty() ? others : read.cluster().seeds();
         return NodeCore.start(
-                        read.with(read.cluster().preset(members, Origin.NONE)),
+                        read.with(self, seeds),
                         runtime,
                         engines.get(id),
                         endpoint,

@@ -86,10 +86,9 @@ public final class TestEngine implements StorageEngine {
         kept.write(all, Durability.SYNC, failure -> {});
     }
 
-    /** Lets a node open this disk with other members. */
-    public void forgetPlacement() {
-        byte[] identity = Objects.requireNonNull(kept.get(KeySpace.META, ForgottenPlacement.key()));
-        kept.write(ForgottenPlacement.in(identity), Durability.SYNC, failure -> {});
+    /** Writes a batch while the node is down, whatever faults are set. */
+    public void prepare(WriteBatch batch) {
+        kept.write(batch, Durability.SYNC, failure -> {});
     }
 
     /** Rolls back to the records of another disk. */

@@ -5,6 +5,8 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Envelope;
+import io.dynamo.core.wire.MembershipProtocol.ClusterStateMessage;
+import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
@@ -35,6 +37,11 @@ public final class TestNetwork {
 
         public boolean isBetween(String a, String b) {
             return from.equals(a) && to.equals(b) || from.equals(b) && to.equals(a);
+        }
+
+        /** Returns whether a node without data needs this message to start. */
+        public boolean isOfJoin() {
+            return is(JoinRequest.class) || is(ClusterStateMessage.class);
         }
 
         public boolean touches(String node) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
@@ -12,10 +13,8 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest.Step;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedSettings;
-import io.dynamo.testkit.internal.VirtualDisk;
-import io.dynamo.tests.scripted.ForgottenPlacement;
+import io.dynamo.tests.scripted.OtherMembers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -228,12 +226,12 @@ class DeleteTest {
 
     /** Stops all nodes, and starts the new members. */
     private void restartWith(List<String> members) {
+        ClusterState all = story.cluster.members().latest();
         story.silently(() -> {
             // A clean stop loses nothing.
             story.cluster.ids().forEach(id -> story.cluster.machine(id).disk.syncAll());
             story.cluster.ids().forEach(story.cluster::crash);
-            story.cluster.ids().forEach(this::forgetPlacement);
-            story.cluster.configure(members);
+            members.forEach(id -> story.cluster.machine(id).disk.prepare(OtherMembers.of(all, members)));
             members.forEach(story.cluster::restart);
             story.cluster.run(Duration.ofSeconds(10));
         });
@@ -296,14 +294,6 @@ class DeleteTest {
                 .ids()
                 .forEach(id -> assertThat(onDisk(id).isEmpty()).as(id).isTrue());
         isAsWritten("purge-and-a-member-that-comes-back");
-    }
-
-    private void forgetPlacement(String id) {
-        VirtualDisk disk = story.cluster.machine(id).disk;
-        byte[] identity = Objects.requireNonNull(disk.shown(KeySpace.META, ForgottenPlacement.key()));
-        WriteBatch batch = ForgottenPlacement.in(identity);
-        disk.accept(batch, 0);
-        assertThat(disk.write(batch, true)).isNull();
     }
 
     private void isAsWritten(String name) throws IOException {

@@ -40,7 +40,6 @@ class DyingMemberTest extends GrowingCluster {
             List<String> before = lists();
             cluster.wipe("c");
             cluster.members().move("c");
-            cluster.machine("c").hasJoined = true;
             cluster.restart("c");
             awaitAllReady();
             awaitSettled();

@@ -137,11 +137,11 @@ class GrowingTest extends GrowingCluster {
         disk.copy(original.disk);
         SimulatedMachine copy = new SimulatedMachine(elsewhere, disk, original.clock);
         copy.runs = original.runs;
-        NodeSettings own = SimulatedSettings.of("d", List.of(elsewhere), SimulationProfile.calm());
+        NodeSettings own = SimulatedSettings.of(elsewhere, SimulationProfile.calm());
         copy.start(
                 cluster,
                 new SimulationProfile.Shape(4, 3, 2, 2, 4, true, 0.1),
-                own.with(own.cluster().joining(List.of(elsewhere.address()))));
+                own.with(elsewhere, List.of(elsewhere.address())));
         repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
         assertThat(copy.node().health().serving()).isFalse();
         assertThat(copy.node().health().problem()).contains("refused by a: node d runs at virtual:4 as well");

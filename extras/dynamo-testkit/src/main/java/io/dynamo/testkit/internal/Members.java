@@ -7,7 +7,6 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
-import io.dynamo.core.ring.Origin;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.Address;
@@ -62,19 +61,17 @@ public final class Members {
                 : core.membership().change(how);
     }
 
-    /** Returns whether all nodes know the current address of each. Until members change, the configuration has them. */
+    /** Returns whether all nodes know the current address of each. */
     public boolean areAddressesKnown() {
         ClusterState state = latest();
-        return state.number() > 0
-                && cluster.ids().stream().allMatch(id -> {
-                    NodeCore core = cluster.core(id);
-                    Member member = state.member(id);
-                    return core != null
-                            && core.membership().state().number() == state.number()
-                            && member != null
-                            && member.address()
-                                    .equals(cluster.machine(id).member.address());
-                });
+        return cluster.ids().stream().allMatch(id -> {
+            NodeCore core = cluster.core(id);
+            Member member = state.member(id);
+            return core != null
+                    && core.membership().state().number() == state.number()
+                    && member != null
+                    && member.address().equals(cluster.machine(id).member.address());
+        });
     }
 
     /** Gives a node that is down another address. */
@@ -84,22 +81,13 @@ public final class Members {
         machine.member = new NodeSettings.Member(id, other, 1, "");
     }
 
-    /** Returns the settings with which a node starts now. They have the current addresses of the other nodes. */
-    public NodeSettings settings(SimulatedMachine starting, List<NodeSettings.Member> configured, NodeSettings own) {
-        // A member that began alone needs seeds to find the others after the loss of its disk.
-        boolean needsSeeds = starting.hasJoined || configured.size() == 1 && starting.wipes > 0;
-        if (!needsSeeds) {
-            List<NodeSettings.Member> members = configured.stream()
-                    .map(one -> cluster.machine(one.id()).member)
-                    .toList();
-            return own.with(own.cluster().preset(members, Origin.NONE));
-        }
+    /** Returns the seeds of a node that starts now: all nodes at their current addresses, or none if it is alone. */
+    List<Address> seeds() {
         List<Address> seeds = cluster.machines().stream()
-                .filter(machine -> machine != starting && !gone.contains(machine.member.id()))
+                .filter(machine -> !gone.contains(machine.member.id()))
                 .map(machine -> machine.member.address())
                 .toList();
-        return own.with(
-                own.cluster().preset(List.of(starting.member), Origin.NONE).joining(seeds));
+        return seeds.size() == 1 ? List.of() : seeds;
     }
 
     /** Returns the nodes that have left for good. Their processes have ended. */

@@ -26,8 +26,6 @@ public final class SimulatedMachine {
     public final VirtualClock clock;
     // Internal errors that the node has reported.
     public final List<String> brokenInvariants = new ArrayList<>();
-    // The node was not one of the first members, but joined later.
-    public boolean hasJoined;
     public int runs;
     public int wipes;
     public long wipedNanos;

@@ -3,7 +3,6 @@ package io.dynamo.testkit.internal;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
-import io.dynamo.core.ring.Origin;
 import io.dynamo.spi.Address;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,15 +55,14 @@ public final class SimulatedSettings {
         return Math.max(PARTITIONS, shape.nodes());
     }
 
-    public static NodeSettings of(String id, List<NodeSettings.Member> members, SimulationProfile profile) {
+    public static NodeSettings of(NodeSettings.Member self, SimulationProfile profile) {
         SimulationProfile.Shape shape = profile.shape();
         Optional<Duration> purgeEvery =
                 Optional.of(profile.bounds().purgeEvery()).filter(every -> !every.isZero());
         int siblingsMax = profile.bounds().siblingsMax();
         return new NodeSettings(
-                id,
-                new NodeSettings.Cluster(
-                        "simulated", "secret", partitions(shape), members, JUDGED_WITHIN, List.of(), Origin.NONE),
+                self.id(),
+                new NodeSettings.Cluster("simulated", "secret", partitions(shape), self, JUDGED_WITHIN, List.of()),
                 new NodeSettings.Limits(
                         1 << 10,
                         1 << 20,

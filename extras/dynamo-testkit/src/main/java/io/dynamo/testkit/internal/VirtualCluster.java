@@ -7,6 +7,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
+import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
@@ -48,7 +49,6 @@ public final class VirtualCluster {
     private final @Nullable DynamoConfig config;
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;
-    private List<NodeSettings.Member> members;
     private final Map<String, SimulatedMachine> machines = new TreeMap<>();
     private final Members memberChanges = new Members(this);
     private BiConsumer<String, WriteBatch> tap = (id, batch) -> {};
@@ -60,15 +60,18 @@ public final class VirtualCluster {
      * @param seed the seed of all random decisions
      */
     public VirtualCluster(long seed, SimulationProfile profile) {
-        this(seed, profile, null);
+        this(seed, profile, null, false);
     }
 
-    private VirtualCluster(long seed, SimulationProfile profile, @Nullable DynamoConfig config) {
+    /** With {@code isFoundedBySeeds}, the nodes start on empty disks and take some seconds to found their cluster. */
+    public VirtualCluster(
+            long seed, SimulationProfile profile, @Nullable DynamoConfig config, boolean isFoundedBySeeds) {
         this.profile = profile;
         this.config = config;
         this.scheduler = new VirtualScheduler(seed);
         this.network = new VirtualNetwork(scheduler, profile.network());
-        this.members = SimulatedSettings.members(profile.shape().nodes());
+        List<NodeSettings.Member> members =
+                SimulatedSettings.members(profile.shape().nodes());
         SeededRandom random = scheduler.random("clocks");
         long skewMillis = profile.clocks().skewMax().toMillis();
         long driftPpm = profile.clocks().driftPpmMax();
@@ -78,12 +81,20 @@ public final class VirtualCluster {
             VirtualDisk disk = new VirtualDisk(scheduler, member.id(), profile.disk());
             machines.put(member.id(), new SimulatedMachine(member, disk, clock));
         }
-        machines.values().forEach(this::start);
+        Founders founders = new Founders(members, scheduler.random("founders"));
+        for (SimulatedMachine machine : machines.values()) {
+            NodeSettings settings = prepareStart(machine);
+            if (!isFoundedBySeeds) {
+                machine.disk.prepare(founders.firstBatch(settings));
+            }
+            machine.start(this, profile.shape(), settings);
+        }
     }
 
     public static VirtualCluster start(long seed, int nodes, DynamoConfig config) {
         SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
-        VirtualCluster cluster = new VirtualCluster(seed, calm, withEngine(Objects.requireNonNull(config, "config")));
+        VirtualCluster cluster =
+                new VirtualCluster(seed, calm, withEngine(Objects.requireNonNull(config, "config")), false);
         if (!cluster.settle()) {
             throw new IllegalStateException("the nodes are not ready after " + SETTLE_LIMIT + " of virtual time");
         }
@@ -101,9 +112,14 @@ public final class VirtualCluster {
     }
 
     public void start(SimulatedMachine machine) {
+        machine.start(this, profile.shape(), prepareStart(machine));
+    }
+
+    /** Returns the settings of a node that is about to start, and erases its data if it has no disk. */
+    private NodeSettings prepareStart(SimulatedMachine machine) {
         NodeSettings own;
         if (config == null) {
-            own = SimulatedSettings.of(machine.member.id(), members, profile);
+            own = SimulatedSettings.of(machine.member, profile);
         } else {
             LoadedConfig loaded = SettingsReader.read(config.with("node.id", machine.member.id()));
             own = loaded.require(List.of());
@@ -112,7 +128,7 @@ public final class VirtualCluster {
                 machine.disk.wipe();
             }
         }
-        machine.start(this, profile.shape(), memberChanges.settings(machine, members, own));
+        return own.with(machine.member, memberChanges.seeds());
     }
 
     public DynamoNode open(String id) {
@@ -162,7 +178,6 @@ public final class VirtualCluster {
         NodeSettings.Member member = SimulatedSettings.members(number + 1).get(number);
         VirtualDisk disk = new VirtualDisk(scheduler, member.id(), profile.disk());
         SimulatedMachine machine = new SimulatedMachine(member, disk, new VirtualClock(0, 0));
-        machine.hasJoined = true;
         machines.put(member.id(), machine);
         tap(machine);
         memberChanges.begin();
@@ -170,12 +185,7 @@ public final class VirtualCluster {
         return member.id();
     }
 
-    /** Sets the members that nodes are configured with, from their next start. */
-    public void configure(List<String> ids) {
-        members = SimulatedSettings.members(machines.size());
-        members.removeIf(one -> !ids.contains(one.id()));
-    }
-
+    /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
     public void crash(String id) {
         SimulatedMachine machine = machine(id);
         if (machine.run != null) {

@@ -144,6 +144,12 @@ public final class VirtualDisk {
         visible = durable.copy();
     }
 
+    /** Writes and syncs a batch at once and without faults, while the node is down. */
+    public void prepare(WriteBatch batch) {
+        durable.apply(batch);
+        visible.apply(batch);
+    }
+
     /** Replaces the disk by an empty one. */
     public void wipe() {
         unsynced.clear();

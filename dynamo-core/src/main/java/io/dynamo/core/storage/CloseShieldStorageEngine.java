@@ -1,4 +1,4 @@
-package io.dynamo.core.embedded;
+package io.dynamo.core.storage;
 
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * Lets a memory engine survive the restart of a node in a local cluster, as a disk survives a process. Closing this
  * wrapper leaves the engine open, but the stopped node can no longer use it.
  */
-final class CloseShieldStorageEngine implements StorageEngine {
+public final class CloseShieldStorageEngine implements StorageEngine {
 
     private final StorageEngine engine;
     private volatile boolean isClosed;
 
-    CloseShieldStorageEngine(StorageEngine engine) {
+    public CloseShieldStorageEngine(StorageEngine engine) {
         this.engine = engine;
     }
 
