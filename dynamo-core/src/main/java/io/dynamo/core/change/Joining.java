@@ -64,6 +64,7 @@ public final class Joining implements Transport.Receiver {
     // The state of members that call this node one of theirs, although no seed does.
     private @Nullable ClusterState called;
     private volatile boolean hasCluster;
+    private volatile boolean mayFound = true;
     private int roundsToListen = ROUNDS_TO_LISTEN;
 
     /** The transport must pass its frames to this object. */
@@ -74,6 +75,11 @@ public final class Joining implements Transport.Receiver {
         this.directory = Incarnation.tagOf(directory);
         this.founding = new Founding(settings);
         this.lane = new Lane(runtime, () -> {}, joined::completeExceptionally);
+    }
+
+    /** Keeps the seeds from founding a cluster with this node, as it has had one. A new cluster would hide lost data. */
+    public void neverFound() {
+        mayFound = false;
     }
 
     /**
@@ -97,6 +103,7 @@ public final class Joining implements Transport.Receiver {
      */
     public CompletableFuture<ClusterState> confirm(ClusterState own) {
         hasCluster = true;
+        neverFound();
         lane.execute(() -> confirm(own, 0));
         return joined;
     }
@@ -240,7 +247,7 @@ public final class Joining implements Transport.Receiver {
     }
 
     private void onProbe(String from, SeedProbe probe) {
-        if (hasCluster
+        if (!mayFound
                 || joined.isDone()
                 || !JoinProof.isOf(settings.cluster(), from, probe.node().proof())) {
             return;

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles a storage engine that has lost synced writes, for example the end of its log after a power failure. */
-final class RolledBackStorage {
+public final class RolledBackStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(RolledBackStorage.class);
 
@@ -17,16 +17,19 @@ final class RolledBackStorage {
 
     /**
      * Stores that recovery is needed, and only then lets the engine forget its finding. Fails if there is no other
-     * member to copy the lost data from.
+     * member to copy the lost data from. If the cluster state is lost too, call this again once a seed has sent it.
      */
-    static CompletableFuture<byte[]> note(StorageEngine engine, NodeSettings settings, byte[] directory) {
+    public static CompletableFuture<byte[]> note(StorageEngine engine, NodeSettings settings, byte[] directory) {
         String found = engine.detectedRollback().orElse("");
         if (found.isEmpty()) {
             return CompletableFuture.completedFuture(directory);
         }
         MetaStore meta = new MetaStore(engine);
-        if (!meta.contains(MetaKey.CLUSTER_STATE)
-                || StoredClusterState.read(meta).currentIds().size() == 1) {
+        boolean hasCluster = meta.contains(MetaKey.CLUSTER_STATE);
+        boolean isAlone = hasCluster
+                ? StoredClusterState.read(meta).currentIds().size() == 1
+                : settings.cluster().seeds().stream().allMatch(settings.self().address()::equals);
+        if (isAlone) {
             return CompletableFuture.failedFuture(new StorageException(
                     found + "; there is no other member to copy it from: restore the missing files or a backup", null));
         }
@@ -35,6 +38,9 @@ final class RolledBackStorage {
                         + " partitions are rejected",
                 settings.nodeId(),
                 found);
+        if (!hasCluster) {
+            return CompletableFuture.completedFuture(directory);
+        }
         BitSet owned = StoredClusterState.read(meta).ownedBy(settings.nodeId(), settings::replicasMax);
         return meta.sync(RecoveryState.putRolledBack(owned)).thenApply(stored -> {
             engine.acknowledgeRollback();

@@ -16,7 +16,6 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
-import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.NodeIdentity;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.datadir.StoredClusterState;
@@ -142,7 +141,7 @@ public final class NodeCore {
     public static CompletableFuture<NodeCore> start(
             NodeSettings settings, NodeRuntime runtime, StorageEngine engine, BoundTransport endpoint, Host host) {
         return NodeIdentity.claim(engine, runtime, settings)
-                .thenCompose(directory -> SeedJoin.join(settings, runtime, new MetaStore(engine), endpoint, directory)
+                .thenCompose(directory -> SeedJoin.join(settings, runtime, engine, endpoint, directory)
                         .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
                 .thenApply(incarnations -> {
                     NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);

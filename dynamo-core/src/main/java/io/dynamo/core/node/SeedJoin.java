@@ -5,11 +5,13 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.datadir.RecoveryState;
+import io.dynamo.core.datadir.RolledBackStorage;
 import io.dynamo.core.datadir.StoredClusterState;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.spi.NodeRuntime;
+import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import java.util.BitSet;
 import java.util.Objects;
@@ -26,11 +28,21 @@ final class SeedJoin {
 
     /** Completes when the data directory has a cluster that the node may serve. */
     static CompletableFuture<?> join(
-            NodeSettings settings, NodeRuntime runtime, MetaStore meta, BoundTransport endpoint, byte[] directory) {
+            NodeSettings settings,
+            NodeRuntime runtime,
+            StorageEngine engine,
+            BoundTransport endpoint,
+            byte[] directory) {
+        MetaStore meta = new MetaStore(engine);
         Joining joining = new Joining(runtime, settings, endpoint.transport(), directory);
         if (!meta.contains(MetaKey.CLUSTER_STATE) && !meta.contains(MetaKey.INCARNATION)) {
+            if (engine.detectedRollback().isPresent()) {
+                joining.neverFound();
+            }
             endpoint.deliverTo(joining);
-            return joining.start().thenCompose(state -> meta.sync(admitted(state, settings, directory)));
+            return joining.start()
+                    .thenCompose(state -> meta.sync(admitted(state, settings, directory)))
+                    .thenCompose(stored -> RolledBackStorage.note(engine, settings, directory));
         }
         ClusterState state = StoredClusterState.read(meta);
         if (state.currentIds().size() == 1) {

@@ -12,7 +12,10 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +42,27 @@ class ThreeNodesIT {
                 assertThat(notes(node).get("before").siblings()).containsExactly("three");
                 assertThat(notes(node).get("during").siblings()).containsExactly("two");
             }
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void clusterOnOtherPorts_findsItsMembers_andAdmitsOneWithoutData(@TempDir Path directory) throws IOException {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("storage.engine", "rocksdb")
+                .with("storage.rocksdb.path", directory)
+                .with("transport.type", "grpc")
+                .with("cluster.partitions", 16)
+                .with("request.timeout", "10s");
+        try (LocalCluster cluster = DynamoNode.local(3, config)) {
+            notes(cluster.node("a")).put("k", "one", Context.none(), Option.w(3));
+        }
+        Files.move(directory.resolve("a"), directory.resolve("lost"));
+
+        try (LocalCluster cluster = DynamoNode.local(3, config)) {
+            patiently("a has recovered").until(() -> cluster.node("a").health().ready());
+            assertThat(notes(cluster.node("a")).get("k", Option.r(1)).siblings())
+                    .containsExactly("one");
         }
     }
 

@@ -2,6 +2,11 @@ package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
@@ -31,6 +36,49 @@ class FoundingSimTest {
         cluster.heal();
         assertThat(cluster.settle()).isTrue();
         assertThat(cluster.core("a").membership().state().id()).isEqualTo(id);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void diskThatGoesBackToBeforeTheFounding_recovers(boolean isDetected) {
+        VirtualCluster cluster = rememberedBeforeTheFounding();
+        int all = SimulationProfile.calm().shape().n();
+        String owner = cluster.members().owners("notes", "k", all).get(0);
+        notes(cluster, owner).put("k", "one", Context.none(), Option.w(all));
+        cluster.run(Duration.ofSeconds(2));
+
+        if (isDetected) {
+            cluster.goBack(owner);
+        } else {
+            cluster.putBackCopy(owner);
+        }
+        cluster.restart(owner);
+
+        assertThat(cluster.settle()).isTrue();
+        assertThat(notes(cluster, owner).get("k", Option.r(1)).siblings()).containsExactly("one");
+    }
+
+    @Test
+    void seedsThatHaveAllLostTheirLogs_foundNoNewCluster() {
+        VirtualCluster cluster = rememberedBeforeTheFounding();
+        cluster.ids().forEach(cluster::goBack);
+        cluster.heal();
+        cluster.run(Duration.ofSeconds(15));
+
+        assertThat(cluster.ids()).allMatch(id -> cluster.node(id) == null);
+    }
+
+    private static VirtualCluster rememberedBeforeTheFounding() {
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm(), null, true);
+        cluster.run(Duration.ofSeconds(1));
+        cluster.machines().forEach(machine -> machine.disk.remember());
+        cluster.ids().forEach(cluster::keepCopy);
+        assertThat(cluster.settle()).isTrue();
+        return cluster;
+    }
+
+    private static Store<String> notes(VirtualCluster cluster, String id) {
+        return cluster.node(id).store("notes", Codec.utf8(), Reconciler.siblings());
     }
 
     @Test
