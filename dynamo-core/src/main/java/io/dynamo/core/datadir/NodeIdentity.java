@@ -49,7 +49,14 @@ public final class NodeIdentity {
         try {
             byte[] stored = meta.get(MetaKey.IDENTITY);
             if (stored != null) {
-                return compare(meta, settings, parse(stored));
+                CompletableFuture<byte[]> known = compare(meta, settings, parse(stored));
+                boolean isUsed = meta.contains(MetaKey.CLUSTER_STATE)
+                        || meta.contains(MetaKey.INCARNATION)
+                        || engine.detectedRollback().isPresent();
+                // An unused directory gets a new id: it may be an early copy of one that has acknowledged writes since.
+                if (isUsed || known.isCompletedExceptionally()) {
+                    return known;
+                }
             }
         } catch (StorageException e) {
             return CompletableFuture.failedFuture(e);
