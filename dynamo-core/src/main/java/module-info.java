@@ -10,27 +10,15 @@ module io.dynamo.core {
     requires static micrometer.core;
 
     exports io.dynamo.metrics;
-    exports io.dynamo.core.antientropy to
-            io.dynamo.testkit;
-    exports io.dynamo.core.codec to
-            io.dynamo.testkit;
     exports io.dynamo.core.config to
             io.dynamo.testkit;
-    exports io.dynamo.core.coordinator to
-            io.dynamo.testkit;
     exports io.dynamo.core.embedded to
-            io.dynamo.testkit;
-    exports io.dynamo.core.merkle to
             io.dynamo.testkit;
     exports io.dynamo.core.node to
             io.dynamo.testkit;
     exports io.dynamo.core.ring to
             io.dynamo.testkit;
     exports io.dynamo.core.runtime to
-            io.dynamo.testkit;
-    exports io.dynamo.core.versioning to
-            io.dynamo.testkit;
-    exports io.dynamo.core.wire to
             io.dynamo.testkit;
 
     provides io.dynamo.api.NodeProvider with
