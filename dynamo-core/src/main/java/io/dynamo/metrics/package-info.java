@@ -1,4 +1,4 @@
-/** Binds the figures of a node to Micrometer. May use all packages of core. Thread: any. */
+/** Binds a node's metrics to Micrometer. May use all packages of core. Thread: any. */
 @NullMarked
 package io.dynamo.metrics;
 

@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 /** Makes one call to one node: on its {@link CallStream} if it is a get, put or delete, else as a unary call. Thread: any. */
 final class Calls {
 
-    /** Every node takes a message of this size. A larger one might end the stream, and with it the calls of others. */
+    /**
+     * Every node accepts a message of this size. A larger one might end the stream, and with it the calls of others.
+     */
     private static final int STREAMED_BYTES_MAX = 256 << 10;
 
-    /** Learns how a call ends. Its methods do not block. */
+    /** Receives the outcome of a call. Its methods do not block. */
     interface Listener<A> extends StreamObserver<A> {
-        /** The request has left, so the node may serve it. */
+        /** The request has been sent, so the node may serve it. */
         void onSent();
     }
 

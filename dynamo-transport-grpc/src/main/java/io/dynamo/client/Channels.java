@@ -106,7 +106,10 @@ final class Channels {
         return loop.next();
     }
 
-    /** Runs a task on the event loop, at once if this is it. Once the loop has ended, the caller runs the task. */
+    /**
+     * Runs a task on the event loop, immediately if called from that loop. Once the loop has ended, the caller runs the
+     * task.
+     */
     void onLoop(Runnable task) {
         if (loop().inEventLoop()) {
             task.run();
@@ -141,7 +144,7 @@ final class Channels {
                 .directExecutor()
                 .disableRetry()
                 .disableServiceConfigLookUp()
-                // Straight to the node, as nodes do among themselves, whatever proxy the JVM has for web pages.
+                // Connect directly, as nodes do among themselves, ignoring the JVM's HTTP proxy.
                 .proxyDetector(address -> null)
                 .maxInboundMessageSize(settings.maxResponseBytes())
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -162,7 +165,7 @@ final class Channels {
         }
     }
 
-    /** Returns how long a node has served no call of this client. */
+    /** Returns the time since a node last served a call of this client. */
     long silentNanos(Address node) {
         Long last = answeredNanos.get(node);
         return last == null ? Long.MAX_VALUE : System.nanoTime() - last;

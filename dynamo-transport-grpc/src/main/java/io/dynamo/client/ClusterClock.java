@@ -30,7 +30,7 @@ final class ClusterClock {
         boolean isOnlyNode = clocks.size() == 1;
         clocks.add(0L);
         clocks.sort(null);
-        // Nodes judge write ids: if there is only one to ask, its clock decides.
+        // Nodes validate write ids, so if there is only one node to ask, its clock decides.
         long median = isOnlyNode ? nodeMillis - ownMillis : clocks.get(clocks.size() / 2);
         long agreeing = clocks.stream()
                 .filter(ahead -> Math.abs(ahead - median) <= AGREE_MILLIS)

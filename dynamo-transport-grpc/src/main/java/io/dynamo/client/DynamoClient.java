@@ -65,8 +65,8 @@ public final class DynamoClient implements Dynamo {
      * @throws io.dynamo.api.UnavailableException if no seed answers
      * @throws IllegalStateException if the seed does not belong to the cluster {@code client.cluster}, or a certificate
      *     cannot be read
-     * @throws SecurityException if the certificate has no rights. So does any later call that it does not allow; such a
-     *     call is not applied
+     * @throws SecurityException if the certificate has no rights. A later call that it does not allow also throws this,
+     *     and is not applied
      */
     public static DynamoClient connect(DynamoConfig config) {
         return new DynamoClient(config, true);
@@ -87,7 +87,10 @@ public final class DynamoClient implements Dynamo {
         return connect(DynamoConfig.load(file));
     }
 
-    /** {@inheritDoc} The first opening asks a node. Calls take at most {@code client.timeout}, unless {@code Option.timeout} is given. */
+    /**
+     * {@inheritDoc} Opening a store for the first time contacts a node. Calls take at most {@code client.timeout},
+     * unless {@code Option.timeout} is given.
+     */
     @Override
     public <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler) {
         return stores.open(name, codec, reconciler);

@@ -189,7 +189,7 @@ final class FailoverCall<Q, A> {
                     : ErrorMapper.outcome(failure) == Outcome.UNKNOWN;
             isRefused |= failure != null && isFinal(failure.getKind());
             answers.add(answer(attempt.node, thrown));
-            // What a node has said stands, even if the next one is dead.
+            // Keep the error that a node has reported, even if the next node is down.
             if (failure != null) {
                 lastFailure = ErrorMapper.exception(failure, thrown, operation.id());
             } else if (tooLarge != null) {

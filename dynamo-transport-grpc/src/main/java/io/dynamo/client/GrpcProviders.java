@@ -6,8 +6,8 @@ import io.grpc.internal.DnsNameResolverProvider;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 
 /**
- * Registers the parts of gRPC without which no channel connects. gRPC finds them by files in {@code META-INF/services}.
- * Several of its jars contain a file of the same name, and in a jar of all classes only one of these files is left.
+ * Registers the parts of gRPC that a channel needs to connect. gRPC finds them by files in {@code META-INF/services}.
+ * Several of its jars contain a file of the same name, and in a fat jar only one of these files is left.
  */
 public final class GrpcProviders {
 

@@ -19,10 +19,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Lists the harm that a departure of members, a larger N or a drop would do. A plan shows it, and the change is refused. */
+/**
+ * Lists the harm that removing members, raising N or dropping a store would cause. A plan shows it, and the change is
+ * refused.
+ */
 final class Consequences {
 
-    /** What a key takes besides its record: its digest, and the engine's bookkeeping for both. */
+    /** The overhead per key: its digest, and the engine's bookkeeping for both. */
     private static final int KEY_OVERHEAD_BYTES = 200;
 
     /**

@@ -45,7 +45,7 @@ final class Diagnosis {
         size();
     }
 
-    /** Returns a status with these reports, and all that follows from them. */
+    /** Returns a status with these reports, and the conclusions drawn from them. */
     static ClusterStatus.Builder of(Membership membership, List<NodeStatus> nodes, List<Shortfall> shortfalls) {
         ClusterStatus.Builder status = new Diagnosis(membership, nodes, shortfalls).status;
         return status.setHealthy(status.getProblemsCount() == 0);

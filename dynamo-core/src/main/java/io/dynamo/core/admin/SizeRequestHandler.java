@@ -21,7 +21,7 @@ final class SizeRequestHandler {
     private static final int BYTES_MAX = 4 << 20;
     /** Estimates the number of keys with a standard error of 1.6 %. */
     private static final int DIGESTS_MAX = 4_096;
-    /** The stores of a partition share these limits, but each gets at least this part. */
+    /** The stores of a partition share these limits, but each gets at least 1/PARTS_MAX of them. */
     private static final int PARTS_MAX = 32;
 
     private SizeRequestHandler() {}

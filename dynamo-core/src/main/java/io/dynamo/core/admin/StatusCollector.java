@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Collects what the members report: their status, their room, and the sizes of partitions. Thread: any. */
+/** Collects what the members report: their status, their free space, and the sizes of partitions. Thread: any. */
 final class StatusCollector {
 
     /** Any client may ask, and each survey costs a request to every member. */
@@ -38,7 +38,7 @@ final class StatusCollector {
     private static final AdminRequest STATUS =
             AdminRequest.newBuilder().setStatus(true).build();
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(3);
-    /** A link outlasts its node by a few seconds. A member whose link outlasts this time is up, but busy. */
+    /** A link stays up for a few seconds after its node dies. A member still linked after this time is up, but busy. */
     private static final Duration LINK_LIMIT = Duration.ofSeconds(6);
 
     private static final Duration SIZES_LIMIT = Duration.ofSeconds(10);

@@ -30,7 +30,7 @@ public final class BackgroundRateLimiter {
     private final AtomicLong turnsEndNanos;
 
     /**
-     * Bytes that were taken and are not yet paid for by the passing of time.
+     * The bytes used ahead of the rate: a debt that is paid off over time.
      *
      * @param bytes negative for unused rate
      * @param atNanos the time of this balance
@@ -77,8 +77,8 @@ public final class BackgroundRateLimiter {
     }
 
     /**
-     * Returns how long refused work should wait before it asks again. Waiting work takes turns: if all of it asked
-     * whenever some rate was free, the asking would cost more than the work.
+     * Returns how long refused work should wait before it asks again. Waiting work takes turns: otherwise the polling
+     * would cost more than the work.
      *
      * @param bytes the approximate size
      * @return nanoseconds from now

@@ -100,7 +100,7 @@ public final class AntiEntropy implements PartitionListener {
         scheduler.compareNow(partition, done);
     }
 
-    /** Starts no regular exchange of a partition for the given time. */
+    /** Suspends the regular exchanges of a partition for the given time. */
     public void postpone(int partition, long nanos) {
         scheduler.postpone(partition, nanos);
     }

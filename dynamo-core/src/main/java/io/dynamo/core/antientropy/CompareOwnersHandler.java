@@ -15,7 +15,7 @@ import java.util.Objects;
 final class CompareOwnersHandler {
 
     private final ExchangeScheduler scheduler;
-    // The latest request for each running comparison, which may outlast the first one.
+    // The latest request for each running comparison, as a comparison may outlast the request that started it.
     private final Map<Pair, Caller> callers = new LinkedHashMap<>();
 
     CompareOwnersHandler(ExchangeScheduler scheduler) {

@@ -24,7 +24,7 @@ final class JoinProof {
         return transport.isAuthenticated() && !cluster.hasOwnSecret();
     }
 
-    /** Returns whether a state counts although it does not come from a member. */
+    /** Returns whether a state is trusted even though it does not come from a member. */
     static boolean isProven(Cluster cluster, Transport transport, ClusterStateMessage message) {
         return !lacksSecret(cluster, transport) && isSigned(cluster, message);
     }

@@ -6,7 +6,7 @@ import io.dynamo.core.wire.AdminProtocol.AskRequest;
 import io.dynamo.core.wire.AdminProtocol.AskResponse;
 import java.util.List;
 
-/** Puts the messages of administration into envelopes. */
+/** Wraps admin messages in envelopes. */
 final class AdminCodec {
 
     static final List<Row> ROWS = List.of(

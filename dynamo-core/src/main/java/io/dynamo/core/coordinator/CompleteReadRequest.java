@@ -55,7 +55,7 @@ final class CompleteReadRequest extends PendingRequest {
         ask();
     }
 
-    /** Asks those of the current group that have not answered, or else the next group. */
+    /** Asks the members of the current group that have not answered, or moves on to the next group. */
     private void ask() {
         if (routing.isMoving() || routing.digest() != coordinator.routing().digest()) {
             fail("partitions are moving");

@@ -31,7 +31,7 @@ abstract class CoordinatedRequest extends PendingRequest {
         this.recorder = recorder;
     }
 
-    /** Remembers a write id if this request is the write with this id: its caller may retry it after all. */
+    /** Remembers the write id if it belongs to this request, as the caller may retry the write after all. */
     void remember(WriteId id) {}
 
     /** Records why the next message is sent, unless it is one of the request's first messages. */

@@ -54,7 +54,7 @@ public final class Coordinator {
     private final PendingHandoffs handoffs;
     private final PutPace pace;
     private final RandomGenerator random;
-    // Puts that wait for their turn. Nothing of them has begun.
+    // Queued puts that have not started.
     private final Deque<Runnable> paced = new ArrayDeque<>();
     private boolean isClosed;
 
@@ -218,7 +218,7 @@ public final class Coordinator {
      * @param result its result, completed on this lane
      */
     public void remember(StoredKey key, WriteId id, CompletableFuture<CoordinatedWrite> result) {
-        // The write may be among them, and must have begun before it can be remembered.
+        // The write may still be queued, and must have started before it can be remembered.
         beginPaced();
         requests.forEach(request -> {
             if (request instanceof CoordinatedRequest write) {
@@ -426,7 +426,7 @@ public final class Coordinator {
         return services.node().stores().dropping().contains(store);
     }
 
-    /** Returns the failure of a request that has met the drop of its store. */
+    /** Returns the failure of a request whose store was dropped. */
     public static DynamoException dropped(String store) {
         return new OverloadedException("store " + store + " is being dropped: retry later", OperationLimit.RETRY_AFTER);
     }

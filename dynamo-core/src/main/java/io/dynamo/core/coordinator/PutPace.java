@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Slows puts down to the pace of the purge, when tombstones are about to fill the storage. A tombstone must stay for
- * over a minute, in which a fast writer could fill any memory.
+ * Throttles puts to the purge rate when tombstones are about to fill the storage. A tombstone must stay for over a
+ * minute, in which a fast writer could fill any memory.
  *
- * <p>Puts are spaced so that the room that is left would last for a third of that time. The pace falls as the room
- * shrinks, so some room is still left when the first tombstones are purged. Thread: any.
+ * <p>Puts are spaced so that the free space would last for a third of that time. The rate falls as the free space
+ * shrinks, so some is still left when the first tombstones are purged. Thread: any.
  */
 public final class PutPace {
 
@@ -27,7 +27,7 @@ public final class PutPace {
     }
 
     /**
-     * Returns how long a put has to wait. It does not wait for a full storage, which refuses it.
+     * Returns how long a put has to wait. If the storage is full, the put is refused without waiting.
      *
      * @param owners the number of owners of a key; a node stores the puts of that many nodes like itself
      */

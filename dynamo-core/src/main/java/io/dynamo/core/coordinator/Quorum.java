@@ -97,7 +97,7 @@ final class Quorum {
         return lists.subList(1, lists.size());
     }
 
-    /** Returns the lists of the routing table that was followed last. */
+    /** Returns the lists of the latest routing table that this quorum has seen. */
     List<PreferenceList> currentLists() {
         return lists.subList(current, lists.size());
     }

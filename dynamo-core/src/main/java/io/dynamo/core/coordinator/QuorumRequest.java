@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 abstract class QuorumRequest extends CoordinatedRequest {
 
     /**
-     * The timeout is divided into this many parts; a request without an answer is sent again in each, as frames may be
-     * lost.
+     * The number of intervals in the timeout. An unanswered request is resent once per interval, as frames may be lost.
      */
     private static final int RESENDS = 4;
-    /** A replica that knows another state of the cluster is asked again after this time: both learn the latest one. */
+    /**
+     * The delay before retrying a replica that has a different cluster state, so that both can learn the latest one.
+     */
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** How long late answers are awaited after the result. */
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -39,7 +39,7 @@ final class ReadRequest extends QuorumRequest {
     // The quorum was reached: if the read still fails, writes of the session were missing.
     private boolean hadQuorum;
     private VersionSet merged = VersionSet.EMPTY;
-    // The answer to each call, by its index in calls; null while it is open.
+    // The answer to each call, by its index in calls; null while it is pending.
     private VersionSet[] answers = new VersionSet[4];
 
     ReadRequest(

@@ -10,8 +10,8 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 
 /**
- * Decides whether the coordinator's own storage has room for a write. If not, another owner or a fallback
- * coordinates it (Dynamo §4.5, §4.6). Deletes and writes that shrink a record are taken from the reserve of the storage engine.
+ * Decides whether the coordinator's own storage has room for a write. If not, another owner or a fallback coordinates
+ * it (Dynamo §4.5, §4.6). Deletes and writes that shrink a record use the storage engine's reserve.
  */
 final class StorageRoom {
 

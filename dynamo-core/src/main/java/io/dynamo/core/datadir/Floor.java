@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Keeps the time below which this node coordinates no change of a document. It never goes back (ADR 0046).
+ * Keeps the floor: the lowest timestamp of a document change that this node will coordinate. It never decreases (ADR
+ * 0046).
  *
  * <p>Thread: any reads it; the control lane changes it.
  */
@@ -17,7 +18,7 @@ public final class Floor {
     private static final long STEP_MILLIS = 30_000;
     private static final long OVERDUE_MILLIS = 4 * STEP_MILLIS;
 
-    /** A floor that all members have stored, and when the last write from below it will have arrived. */
+    /** A floor that all members have stored, and the time by which all earlier writes will have arrived. */
     private record Agreed(long millis, long completeNanos) {}
 
     private final NodeRuntime runtime;
@@ -109,7 +110,7 @@ public final class Floor {
         while (!agreed.isEmpty() && (isAlone || now - agreed.getFirst().completeNanos() >= 0)) {
             completeMillis = agreed.remove().millis();
         }
-        // A program that opens its node for a moment would never wait for a whole step.
+        // A program that opens its node only briefly would never run for a whole step.
         boolean isAwaited = blockedReads() > 0 && slowestMillis - lagMillis >= millis + STEP_MILLIS;
         boolean isDue = lowestMillis >= millis
                 && (isAwaited || TimeUnit.NANOSECONDS.toMillis(now - raisedNanos) >= STEP_MILLIS);

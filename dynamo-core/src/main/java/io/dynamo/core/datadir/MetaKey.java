@@ -37,7 +37,7 @@ public record MetaKey(String name) {
     /** The table of all members' data directories, which spreads by gossip. */
     public static final MetaKey DIRECTORIES = new MetaKey("members");
 
-    /** By store: the halves of its definition. They are part of the key, so writes may arrive in any order. */
+    /** By store: the mode and N of its definition. They are part of the key, so writes may arrive in any order. */
     public static final MetaKey STORE = new MetaKey("store/");
 
     /** By member: the data directory with which this node has linked. */

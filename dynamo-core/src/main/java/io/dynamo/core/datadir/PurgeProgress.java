@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Records how far the removal of tombstones has come in a partition, according to one disk. Every owner stores the
- * number of a purge round, synced, before it agrees to it. So a disk whose number is lower than that of a committed
- * round is an old copy, and may contain records that all other replicas have purged.
+ * Records the progress of tombstone purging in a partition, according to one disk. Every owner stores the number of a
+ * purge round, synced, before it agrees to it. So a disk whose number is lower than that of a committed round is an old
+ * copy, and may contain records that all other replicas have purged.
  *
  * @param voted the number of the last round that this node has answered
  * @param untilMillis the time before which all records purged by that round were written

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the mode and N of all stores of the cluster (ADR 0044). This node decides only what it knows to be open, and merges
- * what other nodes have decided.
+ * Keeps the mode and N of all stores of the cluster (ADR 0044). This node decides only what it knows to be undecided,
+ * and merges what other nodes have decided.
  *
  * <p>Thread: any.
  */
@@ -44,7 +44,7 @@ public final class StoreDefinitions {
     private final MetaStore meta;
     private final ConcurrentMap<String, StoreDefinition> known = new ConcurrentSkipListMap<>();
     private final AtomicLong digest = new AtomicLong();
-    // Until it has heard a member, this node may lack the definition of a store that is in use.
+    // Until it has heard from a member, this node may lack the definition of a store that is in use.
     private volatile boolean isInformed;
     // The generations of the data on this node. A definition may be ahead, as it can arrive before the cluster state.
     private volatile Map<String, Long> generations = Collections.emptyMap();
@@ -89,7 +89,7 @@ public final class StoreDefinitions {
     }
 
     /**
-     * Decides whatever is still open about a store: by the configuration, else by its user, else by the defaults.
+     * Fills in a store's undecided mode and N from the configuration, the caller or the defaults, in that order.
      *
      * @param expected the mode that the user needs; {@code UNDECIDED} for any
      * @throws IllegalArgumentException if the store has another mode, or there are too many stores
@@ -114,7 +114,7 @@ public final class StoreDefinitions {
         }
     }
 
-    /** Defines the stores of the configuration, and warns of contradictions. Call it when all members were heard. */
+    /** Defines the stores of the configuration, and warns of contradictions. Call it after hearing from all members. */
     public void defineConfigured(Placement placement) {
         isInformed = true;
         settings.stores().forEach((name, store) -> {
@@ -151,7 +151,7 @@ public final class StoreDefinitions {
         return mode.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the N of the stores that are defined with their own, but do not have it in a placement yet. */
+    /** Returns the N of each store whose definition sets one that is not in the placement yet. */
     public Map<String, Integer> replicasMissingIn(Placement placement) {
         Map<String, Integer> missing = new TreeMap<>();
         known.forEach((name, definition) -> {

@@ -41,8 +41,8 @@ public final class Readiness {
     }
 
     /**
-     * Waits until a joining node has a link to every member. Without a link to an owner, it would take the "not found"
-     * of another node for an answer.
+     * Waits until a joining node has a link to every member. Without a link to an owner, it would accept another node's
+     * "not found" as the result.
      */
     static void awaitAllLinks(EmbeddedNode node, NodeRuntime runtime, Duration limit) {
         await(

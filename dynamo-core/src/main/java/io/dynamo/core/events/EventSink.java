@@ -59,7 +59,7 @@ public final class EventSink {
      * collecting data for an event.
      */
     public boolean isHeard(Class<? extends NodeEvent> type) {
-        // Every request calls this: an iterator would be garbage.
+        // Every request calls this: avoid allocating an iterator.
         for (int i = 0; i < subscribers.size(); i++) {
             if (subscribers.get(i).type() == type) {
                 return true;

@@ -67,8 +67,8 @@ public final class Handoff {
     private long placement;
     private long roundPlacement;
     private boolean isIdle = true;
-    // The round reads all records, whether their targets are reachable or not: the owners may have changed, or hints
-    // may be too old.
+    // Whether the round reads all records, whether their targets are reachable or not: the owners may have changed, or
+    // hints may be too old.
     private boolean isFullRound;
     // The placement has changed since the last complete round.
     private boolean isNewPlacement;
@@ -377,7 +377,7 @@ public final class Handoff {
 
     private void endRound() {
         isIdle = true;
-        // Only now: a round that failed to read must be repeated for the new placement.
+        // Not done earlier, because a round that failed to read must be repeated for the new placement.
         placement = roundPlacement;
         if (!recovering.isEmpty()) {
             roundNotBeforeNanos = services.runtime().nanoTime() + BACK_OFF_NANOS;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the hints of one lane. A new hint counts as soon as it is staged. The space of a deleted hint becomes free
  * only when the deletion is durable, so the disk never exceeds {@code hints.bytes}.
  *
- * <p>Thread: the lane; any thread may read the figures.
+ * <p>Thread: the lane; any thread may read the counts.
  */
 final class HintCounters {
 
@@ -79,7 +79,9 @@ final class HintCounters {
         onFirst = task;
     }
 
-    /** Sets a task that runs when the counts rest on a guess. Counts that are too low would keep hints from their targets. */
+    /**
+     * Sets a task that runs when the counts become uncertain. Counts that are too low would leave hints undelivered.
+     */
     void whenInDoubt(Runnable task) {
         onDoubt = task;
     }

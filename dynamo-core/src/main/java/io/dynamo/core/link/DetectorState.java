@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * @param sinceNanos when it began
  * @param dueNanos when the next step is due: the end of a suspicion, or of the wait for an answer to a probe
  * @param backoffNanos how long the member is suspected before it is probed, or was last time; 0 if it never was
- * @param probes the number of probes sent in this silence
+ * @param probes the number of probes sent since the member stopped answering
  * @param why the reason for a suspicion; empty if there is none
  */
 public record DetectorState(State state, long sinceNanos, long dueNanos, long backoffNanos, int probes, String why) {

@@ -4,7 +4,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a member reported in its last heartbeat.
+ * The contents of a member's last heartbeat.
  *
  * @param nanos when it arrived; 0 if there was none
  * @param copying the number of partitions that the member still has to copy

@@ -28,7 +28,7 @@ public final class Links implements PeerLink.Sender {
         return links;
     }
 
-    /** Returns the link to a node that is or was a member; null for a stranger, even if the cluster expects it. */
+    /** Returns the link to a node that is or was a member; null for any other node, even if the cluster expects it. */
     public @Nullable PeerLink admitted(String id) {
         PeerLink link = links.get(id);
         return link != null && link.wasAdmitted() ? link : null;

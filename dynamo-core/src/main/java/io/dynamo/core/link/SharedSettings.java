@@ -43,7 +43,7 @@ public final class SharedSettings {
         return "message version " + Handshake.PROTOCOL + " here, " + protocol + " there: update the older node";
     }
 
-    /** Returns why two nodes cannot link by their settings; empty if they can. */
+    /** Returns the settings mismatch that prevents two nodes from linking; empty if there is none. */
     public static String difference(List<Handshake.Setting> here, Handshake handshake, ClusterState state) {
         if (handshake.protocol() != Handshake.PROTOCOL) {
             return otherProtocol(handshake.protocol());
@@ -57,7 +57,7 @@ public final class SharedSettings {
     }
 
     /**
-     * Returns the names and both values of settings that differ. The default N counts until it was changed.
+     * Returns the names and both values of settings that differ. The default N is compared only until it is changed.
      */
     public static List<String> differences(
             List<Handshake.Setting> here, List<Handshake.Setting> there, ClusterState state) {

@@ -1,6 +1,6 @@
 package io.dynamo.core.metrics;
 
-/** Learns how each request of a coordinator has ended. Thread: a lane, so it must not block. */
+/** Receives the outcome of each coordinated request. Thread: a lane, so it must not block. */
 public interface RequestObserver {
 
     void read(String store, long nanos);

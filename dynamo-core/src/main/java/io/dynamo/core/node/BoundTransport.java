@@ -49,7 +49,7 @@ public final class BoundTransport {
         receiver = isIsolated ? null : node;
     }
 
-    /** Keeps the node that is about to start from all others. Clients are still served. */
+    /** Isolates the node that is about to start from all others. Clients are still served. */
     void isolate() {
         isIsolated = true;
     }

@@ -24,7 +24,7 @@ final class FormerRecords implements Runnable {
     private static final int SLICE = 256;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** After all keys of the last possible partition: names of stores are shorter. */
+    /** Sorts after all keys of the last possible partition, because store names are shorter than this. */
     private static final byte[] LAST = {-1, -1, -1};
 
     private final LaneServices services;

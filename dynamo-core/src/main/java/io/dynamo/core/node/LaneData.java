@@ -22,7 +22,7 @@ public record LaneData(
         Tombstones tombstones,
         ExpiringValues expiring) {
 
-    /** Adds to a lane's replica the parts that take part in its commits. */
+    /** Registers the commit participants with a lane's replica. */
     public static LaneData of(NodeServices node, Replica replica, HintQuota hints, PurgePolicy policy) {
         PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
         PartitionTrees trees = new PartitionTrees(node.engine(), replica::isStaged);

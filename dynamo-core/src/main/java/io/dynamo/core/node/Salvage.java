@@ -58,7 +58,7 @@ final class Salvage {
         copyRange(KeySpace.MERKLE, start, digests);
         if (!scan(KeySpace.RECORDS, start, end, (key, record) -> copyRecord(StoredKey.parse(key), record))) {
             incomplete.set(partition);
-            // A scan cannot pass a damaged block, but the digests name the records behind it.
+            // A scan cannot get past a damaged block, but the digests list the records after it.
             scan(KeySpace.MERKLE, digests, end, (key, digest) -> copyIfReadable(StoredKey.ofTreeKey(key)));
         }
     }

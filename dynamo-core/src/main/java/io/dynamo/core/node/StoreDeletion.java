@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what a lane has of dropped stores: requests, records, hints and Merkle trees (ADR 0057). Confined to the lane.
+ * Deletes a lane's state for dropped stores: requests, records, hints and Merkle trees (ADR 0057). Confined to the
+ * lane.
  *
  * @param done runs when the deletion is durable
  */

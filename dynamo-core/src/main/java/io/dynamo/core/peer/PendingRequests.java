@@ -106,7 +106,7 @@ public final class PendingRequests {
      * Returns whether a pending request may still send or merge versions of a key that it read before the given time.
      * As long as one may, purging a tombstone could bring a deleted value back.
      *
-     * @return true also forevery pending write of the key: it may be a retry of an older one
+     * @return true also for every pending write of the key: it may be a retry of an older one
      */
     public boolean mayHold(StoredKey key, long beforeNanos) {
         boolean[] any = {false};

@@ -39,7 +39,7 @@ public interface RoutingTable {
         return null;
     }
 
-    /** Returns N, R and W of a store for {@link #movingList}: another N makes all partitions move. */
+    /** Returns N, R and W of a store for {@link #movingList}: changing N makes all partitions move. */
     default StoreQuorum movingQuorum(String store) {
         return quorum(store);
     }
@@ -59,7 +59,7 @@ public interface RoutingTable {
         return Integer.MAX_VALUE;
     }
 
-    /** Returns a number of owners that every store has at least, if the cluster is large enough. */
+    /** Returns a lower bound on the number of owners of any store, if the cluster is large enough. */
     default int replicasMin() {
         return 1;
     }
@@ -89,8 +89,8 @@ public interface RoutingTable {
     }
 
     /**
-     * Returns the time that has passed on the wall clocks of all members that were heard. One wrong clock must not
-     * remove anything, so no time has passed for a node that has heard none of the others.
+     * Returns a wall-clock time that all members heard from have reached. One wrong clock must not remove anything, so
+     * time does not advance until this node has heard from another member.
      */
     default long slowestMillis(NodeRuntime runtime) {
         long nowNanos = runtime.nanoTime();

@@ -31,7 +31,7 @@ public final class DirectoryTable {
     private static final Entry NOTHING = Entry.of(List.of(), new TreeMap<>());
 
     private final NavigableMap<String, Entry> entries;
-    // Kept, as the table is stored again with each new link.
+    // Cached, as the table is stored again with each new link.
     private final byte[] encoded;
     private final long digest;
 

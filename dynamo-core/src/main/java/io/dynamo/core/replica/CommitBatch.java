@@ -30,7 +30,7 @@ public final class CommitBatch {
     private @Nullable StorageException failure;
     private volatile boolean isEnded;
 
-    /** Learns how a batch has ended, before the callbacks that wait for it. */
+    /** Receives the outcome of a batch, before the callbacks that wait for it. */
     @FunctionalInterface
     public interface Follower {
 

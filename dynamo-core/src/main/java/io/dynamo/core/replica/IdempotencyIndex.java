@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the ids of recent writes that may be retried, so that a retry does not write twice. An id counts within its
+ * Remembers the ids of recent writes that may be retried, so that a retry does not write twice. An id is scoped to its
  * store, so that a client can neither detect nor block the writes of another store. Confined to the lane.
  */
 final class IdempotencyIndex {
@@ -29,7 +29,7 @@ final class IdempotencyIndex {
     // already.
     private final Map<StoreWriteId, WriteIdEntry> uncommitted = new LinkedHashMap<>();
     private final ReplacedWrites replaced = new ReplacedWrites();
-    // For each partition that may contain write ids, the times that they may have.
+    // For each partition that may contain write ids, the range of their timestamps.
     private final Map<Integer, Span> spans = new TreeMap<>();
 
     record StoreWriteId(String store, WriteId id) {}
@@ -111,8 +111,8 @@ final class IdempotencyIndex {
     }
 
     /**
-     * Returns whether a record has replaced the first attempt of a write, so that the repeat comes too late. If the record
-     * knows the repeat already, that may have been the replacement.
+     * Returns whether a record has replaced the first attempt of a write, so that the repeat comes too late. False if
+     * the record has already seen the repeat, which may itself have replaced the first attempt.
      */
     boolean isReplaced(StoredKey key, VersionSet record, WriteId id) {
         if (record.context().contains(Dot.ofRepeat(id))) {

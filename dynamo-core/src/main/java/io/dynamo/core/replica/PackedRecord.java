@@ -6,13 +6,13 @@ import io.dynamo.core.versioning.VersionSetCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as the cache holds it. The versions are encoded in an array of their own, so that the size is known, and no
- * message stays alive that they arrived in.
+ * A record as the cache holds it. The versions are encoded in an array of their own, so that the size is known, and the
+ * message that they arrived in can be garbage collected.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record PackedRecord(byte[] set, @Nullable Actor own, Hint hint) {
 
-    /** The objects of one entry of the cache, of its key and of this record, without the content of their arrays. */
+    /** The heap overhead of a cache entry, its key and this record, excluding array contents. */
     private static final int OBJECTS_BYTES = 320;
     /** A list of targets, or one target in it. */
     private static final int HINT_PART_BYTES = 64;

@@ -9,20 +9,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the versions that were replaced last, by write id: a late repeat of such a write must not bring it back (ADR
+ * Remembers the most recently replaced versions, by write id: a late repeat of such a write must not bring it back (ADR
  * 0004). Kept in memory only, as every overwrite passes here. Confined to a lane.
  */
 final class ReplacedWrites {
 
-    /** At most 940 KiB: a write takes the place of an earlier one. */
+    /** At most 940 KiB: a new write evicts an earlier one. */
     private static final int ENTRIES = 1 << 14;
 
     private static final int ENTRIES_OF_A_PAGE = 8;
 
     private static final int WIDTH = 7;
 
-    // Write id, dot and hash of the store's name of each entry, side by side. A page exists from its first entry on:
-    // a node with few writes stays small.
+    // Write id, dot and hash of the store's name of each entry, side by side. A page is allocated on first use, so a
+    // node with few writes stays small.
     private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_OF_A_PAGE][];
 
     /** Adds the versions that a change of a record has replaced. */
@@ -51,7 +51,7 @@ final class ReplacedWrites {
         entries[at + 6] = store.hashCode();
     }
 
-    /** Takes back {@link #add}, because the change was not committed. */
+    /** Undoes {@link #add}, because the change was not committed. */
     void remove(String store, VersionSet before, VersionSet after) {
         for (Version version : before.versions()) {
             WriteId id = version.writeId();

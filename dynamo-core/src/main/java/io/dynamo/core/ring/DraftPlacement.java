@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A placement while {@link Rebalancing} gives partitions to other members, and what it would cost for all N in use. */
+/** Holds the placement that {@link Rebalancing} is building, and its cost for all N in use. */
 final class DraftPlacement {
 
     private final int[] owners;

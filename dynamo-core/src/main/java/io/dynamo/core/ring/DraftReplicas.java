@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Tracks the replicas of a {@link DraftPlacement} for one N, and what they cost. The owner of a partition has copies of
- * the ones before it as well, so another owner changes several preference lists.
+ * the ones before it as well, so reassigning it changes several preference lists.
  */
 final class DraftReplicas {
 

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * from the same members.
  *
  * <p>A preference list starts at the first owner of the partition and walks the ring clockwise, taking each physical
- * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). The placement has
- * each N other than the configured default.
+ * node once. Its first N nodes own the partition's keys; the others are fallbacks for them (§4.6). The placement
+ * records each N that differs from the configured default.
  */
 public final class Placement {
 
@@ -108,7 +108,7 @@ public final class Placement {
         }
     }
 
-    /** Returns the same placement with more changed quorums. The last one of each store counts. */
+    /** Returns the same placement with more changed quorums. The last one for each store wins. */
     Placement with(Collection<StoreQuorum> changed) {
         SortedMap<String, StoreQuorum> byStore = new TreeMap<>();
         Stream.concat(quorums.stream(), changed.stream()).forEach(quorum -> byStore.put(quorum.store(), quorum));
@@ -212,7 +212,7 @@ public final class Placement {
         return copies;
     }
 
-    /** Returns whether a node is the owner of a partition that has another owner in an earlier placement. */
+    /** Returns whether a node owns a partition that had a different owner in an earlier placement. */
     boolean givesTo(String id, Placement earlier) {
         return IntStream.range(0, owners.length)
                 .anyMatch(partition -> isOwner(id, partition) && !earlier.isOwner(id, partition));

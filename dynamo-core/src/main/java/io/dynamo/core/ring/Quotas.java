@@ -97,7 +97,7 @@ final class Quotas {
                         .filter(member -> members.get(member).zone().equals(name))
                         .toArray())
                 .toArray(int[][]::new);
-        // Each member has one partition for sure; the zones divide the others.
+        // Each member is guaranteed one partition; the rest are divided among the zones.
         double[] wanted = new double[zones.length];
         for (int zone = 0; zone < zones.length; zone++) {
             int exact = Arrays.stream(zones[zone]).map(member -> quotas[member]).sum();

@@ -29,7 +29,7 @@ final class Rebalancing {
     /** How far the zones may go from their current shares to their exact ones. */
     private static final double[] PARTS_OF_THE_WAY = {1, 0.5, 0.25, 0.125, 0};
 
-    /** The parts of the way that are tried with each lower limit; fewer, to bound the work. */
+    /** The fractions of that distance to try with each lower limit; fewer, to bound the work. */
     private static final double[] ALL_OR_NOTHING = {1, 0};
 
     /** Each limit on a member's partitions is this fraction of the previous limit. */

@@ -105,7 +105,7 @@ public final class StoredKey {
         return new byte[] {(byte) (partition >>> 8), (byte) partition, 1};
     }
 
-    /** The lists of records in {@code KeySpace.MERKLE} that wait for a time. */
+    /** The lists of records in {@code KeySpace.MERKLE} that are due at a later time. */
     public enum Queue {
         /** Records with a value that expires. */
         EXPIRY(0),

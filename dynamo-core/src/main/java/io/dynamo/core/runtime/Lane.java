@@ -25,7 +25,7 @@ public final class Lane {
     private final AtomicInteger pending = new AtomicInteger();
 
     /**
-     * @param runtime runs the tasks that a drain leaves
+     * @param runtime runs the tasks that are left over after a drain
      * @param endOfDrain runs on the lane after each drain
      * @param broken called if a task throws: the lane continues, but the node should not. Marks the node before
      *     anything else, as it may throw for the same reason as the task
@@ -112,7 +112,7 @@ public final class Lane {
                 runtime.execute(() -> drain(0, TASKS_PER_DRAIN_MAX));
                 return;
             } catch (RuntimeException | Error e) {
-                // Without memory for another thread, this one has to run the rest.
+                // If there is no memory to start another thread, this one has to run the remaining tasks.
                 report(e);
                 done = 0;
             }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from partition numbers to a lane's state for them. It is read forevery request: open addressing in flat arrays
+ * A map from partition numbers to a lane's state for them. It is read for every request: open addressing in flat arrays
  * avoids the cache misses of a table of objects.
  */
 public final class PerPartition<V> {

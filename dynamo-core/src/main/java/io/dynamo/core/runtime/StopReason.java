@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 /** Remembers why a node has stopped serving. Thread: any. */
 public final class StopReason {
 
-    /** The start of the reason of a node that stopped because of a defect. */
+    /** The prefix of the stop reason when a bug has stopped the node. */
     public static final String BROKEN = "a broken invariant";
 
     private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
@@ -58,7 +58,7 @@ public final class StopReason {
      * @param cause the exception, or the error of a JVM without memory or stack
      */
     public void broken(Throwable cause) {
-        // Before anything else, as with a full heap everything else may fail: even the first use of a text constant.
+        // Do this first: with a full heap anything else may fail, even the first use of a string literal.
         isBroken = true;
         if (reason.isEmpty()) {
             // Every client may see the reason, and the message of an exception may name a key.

@@ -128,7 +128,8 @@ final class EntryArena {
     }
 
     private static int readInt(byte[] chunk, int offset) {
-        // A ByteBuffer would be garbage on each look-up, and Lincheck cannot follow a VarHandle into an array of bytes.
+        // A ByteBuffer would be allocated on each look-up, and Lincheck cannot follow a VarHandle into an array of
+        // bytes.
         return chunk[offset] << 24
                 | (chunk[offset + 1] & 0xff) << 16
                 | (chunk[offset + 2] & 0xff) << 8

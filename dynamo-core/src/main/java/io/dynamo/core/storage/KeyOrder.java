@@ -58,7 +58,7 @@ final class KeyOrder {
         return merged;
     }
 
-    /** Returns the place of the first entry whose key is not below this one. */
+    /** Returns the index of the first entry whose key is not below this one. */
     static int placeOf(byte[] key, long[] sorted, EntryArena entries) {
         int low = 0;
         int high = sorted.length;

@@ -59,7 +59,7 @@ final class DueQueue {
         }
         if (toMillis != NEVER) {
             batch.writes().put(KeySpace.MERKLE, entry(key, toMillis), NOTHING);
-            // Not sooner: a scan before the commit misses the entry.
+            // Wait for the commit: an earlier scan would miss the entry.
             batch.follow(hasFailed ->
                     horizons.put(key.partition(), horizon(key.partition()).with(toMillis)));
         }

@@ -21,7 +21,7 @@ public record QueueCleanup(LaneServices services, Set<String> stores, List<Integ
     private static final Logger LOG = LoggerFactory.getLogger(QueueCleanup.class);
     private static final int PAGE = 256;
 
-    /** Starts the work, which goes on between the lane's other tasks. */
+    /** Starts the work, which runs between the lane's other tasks. */
     public void start() {
         for (StoredKey.Queue queue : StoredKey.Queue.values()) {
             clean(new DueQueue(services.engine(), queue), 0, null);

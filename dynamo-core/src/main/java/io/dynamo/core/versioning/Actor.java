@@ -13,7 +13,7 @@ import io.dynamo.api.WriteId;
  */
 public record Actor(long incarnationHigh, long incarnationLow, long number) implements Comparable<Actor> {
 
-    // Takes the place where actors of nodes have the id of their data directory (Incarnation).
+    // A marker in the bits where a node's actors have the id of its data directory (see Incarnation).
     private static final long REPEAT = 0xffff;
     private static final int REPEAT_SHIFT = 16;
     private static final int REPEAT_LOW_SHIFT = 48;

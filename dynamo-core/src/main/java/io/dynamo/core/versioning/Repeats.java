@@ -9,8 +9,8 @@ final class Repeats {
 
     /**
      * Replaces all versions of a write once one of them is replaced. There are two if a write was repeated at another
-     * coordinator: one of the first attempt, and one with the dot that all repeats share, by which a late copy of the
-     * first is known forever (ADR 0003).
+     * coordinator: one of the first attempt, and one with the dot that all repeats share. That dot identifies a copy of
+     * the first attempt, however late it arrives (ADR 0003).
      */
     static void replaceTogether(CausalContext seen, List<Version> before, List<Version> kept) {
         if (!seen.hasRepeats()) {

@@ -3,7 +3,7 @@ package io.dynamo.core.wire;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 
-/** Carries the generated messages of administration between members, unchanged (ADR 0052). */
+/** Carries the generated admin messages between members, unchanged (ADR 0052). */
 public final class AdminProtocol {
 
     private AdminProtocol() {}

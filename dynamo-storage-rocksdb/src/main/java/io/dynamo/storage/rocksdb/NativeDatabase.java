@@ -44,7 +44,7 @@ final class NativeDatabase {
     private static final int BLOOM_BITS_PER_KEY = 10;
     /** The only key of RocksDB's default column family. */
     private static final byte[] SEQUENCE_BASE = "sequence-base".getBytes(StandardCharsets.UTF_8);
-    /** The share of the block cache in which indexes and filters are safe from data blocks. */
+    /** The share of the block cache in which indexes and filters cannot be evicted by data blocks. */
     private static final double INDEX_SHARE = 0.75;
     /** The share of a write buffer for its Bloom filter, which saves most reads a search of the buffer. */
     private static final double WRITE_BUFFER_FILTER_SHARE = 0.02;

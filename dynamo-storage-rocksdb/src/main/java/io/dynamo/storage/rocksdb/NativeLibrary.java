@@ -86,7 +86,7 @@ final class NativeLibrary {
             }
             Files.delete(place);
         } catch (IOException e) {
-            // Windows keeps a loaded library: the JVM deletes it at its end if it can.
+            // Windows locks a loaded library: the JVM deletes it on exit if it can.
             place.toFile().deleteOnExit();
         }
     }
@@ -169,7 +169,8 @@ final class NativeLibrary {
     }
 
     private static void copy(String name, Path place, Path library) throws IOException {
-        // The same name forevery process, so that the next one overwrites a file that a killed process left incomplete.
+        // The same name for every process, so that the next one overwrites a file that a killed process left
+        // incomplete.
         Path part = place.resolve(name + ".part");
         try (FileChannel lock =
                         FileChannel.open(place.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes all calls to a {@link RocksDbStorageEngine}, and exchanges it for a new one in a rebuild. RocksDB cannot get
+ * Passes all calls to a {@link RocksDbStorageEngine}, and replaces it with a new one in a rebuild. RocksDB cannot get
  * rid of a damaged table file otherwise: a compaction that meets it fails, and ends all writes (ADR 0040).
  */
 final class RebuildableEngine implements StorageEngine {
@@ -23,7 +23,7 @@ final class RebuildableEngine implements StorageEngine {
     private volatile @Nullable Thread rebuilder;
     private boolean isClosed;
 
-    /** Opens the engine, after it has finished a rebuild that a crash has interrupted. */
+    /** Opens the engine, first finishing any rebuild that a crash interrupted. */
     RebuildableEngine(RocksDbSettings settings) {
         this.settings = settings;
         this.current = open();
@@ -37,7 +37,7 @@ final class RebuildableEngine implements StorageEngine {
         }
         RocksDbStorageEngine engine = RocksDbStorageEngine.open(settings);
         try {
-            // Only now, as RocksDB's lock shows that no other process is rebuilding.
+            // Safe only after opening: RocksDB's lock shows that no other process is rebuilding.
             Replacement.discard(settings);
             return engine;
         } catch (IOException e) {

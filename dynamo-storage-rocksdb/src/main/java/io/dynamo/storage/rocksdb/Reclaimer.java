@@ -24,12 +24,12 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 
 /**
- * Gives the disk space of deleted records and hints back. RocksDB compacts only when new data arrives, so a quiet node
+ * Reclaims the disk space of deleted records and hints. RocksDB compacts only when new data arrives, so a quiet node
  * would keep it for ever.
  *
  * <p>A round compacts the database if a quarter of it is estimated to be deleted. The estimate misses a few large
- * values among many small ones, and ranges that were deleted before a restart. So it rises with each round in which any
- * deletion waits. Overwritten records in blob files count as deleted, and nothing else removes them.
+ * values among many small ones, and ranges that were deleted before a restart. So it is raised in each round in which a
+ * deletion is pending. Overwritten records in blob files count as deleted, and nothing else removes them.
  */
 final class Reclaimer {
 
@@ -50,7 +50,7 @@ final class Reclaimer {
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
             .setCanceled(false);
-    // The estimated bytes of deleted ranges, and the rise, since the last compaction.
+    // The estimated bytes of deleted ranges, plus the increase per round, since the last compaction.
     private final AtomicLong garbage = new AtomicLong();
     private final AtomicLong compactions = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
@@ -87,7 +87,7 @@ final class Reclaimer {
                         List.of(new Range(start, limit)),
                         SizeApproximationFlag.INCLUDE_FILES,
                         SizeApproximationFlag.INCLUDE_MEMTABLES);
-                // RocksDB leaves the blobs out. They are taken to be spread like their keys.
+                // RocksDB's estimate excludes blobs. Assume that they are distributed like their keys.
                 double share = Math.min(1, (double) sizes[0] / Math.max(1, tableBytes(space)));
                 garbage.addAndGet(Math.max(1, sizes[0] + (long) (share * blobBytes(space))));
             }

@@ -61,7 +61,7 @@ final class Replacement implements StorageEngine.Sink, AutoCloseable {
         }
     }
 
-    /** Makes the new database durable, and the one that {@link #install} puts in place of the old. */
+    /** Syncs and commits the new database, so that {@link #install} replaces the old one with it. */
     void commit(StorageEngine old) throws IOException {
         engine.succeed(old);
         write(Durability.SYNC);
@@ -95,7 +95,7 @@ final class Replacement implements StorageEngine.Sink, AutoCloseable {
         delete(finished.path());
     }
 
-    /** Deletes what a crash has left of a database that was not committed. */
+    /** Deletes an uncommitted database left over from a crash. */
     static void discard(RocksDbSettings settings) throws IOException {
         delete(settings.path().resolve(UNFINISHED));
     }

@@ -86,7 +86,7 @@ final class Scrubber {
         return true;
     }
 
-    /** Reads for a moment only, as an iterator keeps obsolete files. Returns the key to continue at; null at the end. */
+    /** Reads only briefly, as an iterator pins obsolete files. Returns the key to continue at; null at the end. */
     private byte @Nullable [] readRecords(byte[] from, long startNanos) throws RocksDBException {
         try (ReadOptions options = new ReadOptions().setVerifyChecksums(true).setFillCache(false);
                 RocksIterator records = database.db().newIterator(database.handle(KeySpace.RECORDS), options)) {
@@ -102,7 +102,7 @@ final class Scrubber {
         }
     }
 
-    /** Rests after work that began at the given time. Returns false if the scrubber was stopped. */
+    /** Pauses after work that began at the given time. Returns false if the scrubber was stopped. */
     private boolean rest(long startNanos) throws InterruptedException {
         return !stopped.await(REST_PER_WORK * (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
     }

@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Records how far the database's log has come, in a small file beside the database. If the log later lacks its end, the
+ * Records the position of the database's log, in a small file beside the database. If the log is later truncated, the
  * next open notices it. RocksDB alone would open such a log without an error.
  *
  * <p>The file has two slots that are overwritten in turn, each with a checksum and in its own disk sector. A power

@@ -36,13 +36,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Trusts the certificates that the authorities in a PEM file have signed, unless a revocation list in that file names
  * them. The file may change. TLS checks a certificate only in a full handshake, so this class checks open connections too.
  *
- * <p>A revocation list counts because it stands in the file: its signature and its dates are not checked.
+ * <p>A revocation list is trusted because it is in the file: its signature and its dates are not checked.
  */
 public final class TrustFile extends X509ExtendedTrustManager {
 
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([^-]+)-----[^-]*(-----END \\1-----)?");
 
-    /** The key exchange of a finished handshake, as the JDK names that of TLS 1.3. */
+    /** The key exchange name to use after a handshake: the JDK's name for that of TLS 1.3. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     private record Content(X509ExtendedTrustManager authorities, List<CRL> revocations) {}
@@ -91,7 +91,7 @@ public final class TrustFile extends X509ExtendedTrustManager {
                 && context.handler() instanceof SslHandler tls
                 && tls.handshakeFuture().isSuccess()
                 && !trusts(tls.engine().getSession(), !tls.engine().getUseClientMode())) {
-            // Past gRPC's handler, which would let the open calls go on until they end.
+            // Bypass gRPC's handler, which would let open calls run to completion.
             var unused = context.close();
         }
     }

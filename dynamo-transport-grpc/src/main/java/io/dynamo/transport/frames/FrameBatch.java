@@ -18,7 +18,7 @@ public final class FrameBatch {
      */
     public static final int FRAMES_MAX = 1_024;
 
-    /** The most bytes that a frame takes beside its content: the tag, and its length as a varint. */
+    /** The maximum overhead of a frame in bytes: the tag, and its length as a varint. */
     public static final int HEADER_BYTES_MAX = 6;
 
     /**

@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Changes how many calls a client may have open on a connection, by the settings of HTTP/2. Thread: any. */
+/** Changes how many calls a client may have open on a connection, using HTTP/2 settings. Thread: any. */
 final class CallLimits {
 
     /**
@@ -27,7 +27,7 @@ final class CallLimits {
         }
     }
 
-    /** Allows the connection from an address no new calls, or allows them again. Its open calls go on. */
+    /** Blocks or unblocks new calls on the connection from an address. Open calls continue. */
     void setPaused(Object caller, boolean isPaused) {
         Channel connection = connections.get(caller);
         if (connection != null) {

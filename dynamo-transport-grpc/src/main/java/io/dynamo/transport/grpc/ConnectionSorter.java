@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the connections of members from those of clients, before gRPC sees them: a connection cannot change its event
- * loop later. A member sends one byte first, with which neither TLS nor HTTP/2 begins. That byte only selects the event
+ * Separates member connections from client connections before gRPC sees them: a connection cannot change its event loop
+ * later. A member sends one byte first, with which neither TLS nor HTTP/2 begins. That byte only selects the event
  * loop, and proves nothing about the caller.
  *
  * <p>Thread: the event loop of the listening socket, in whose pipeline this handler precedes gRPC's.

@@ -82,7 +82,7 @@ final class EventLoops {
     }
 
     /**
-     * Has an event loop run a task. If the caller is another loop, it wakes this one only at the end of its own turn.
+     * Runs a task on an event loop. If the caller is another loop, it wakes this one only at the end of its own turn.
      * Otherwise the calls of one incoming message would be passed on one by one.
      */
     void execute(EventLoop loop, Runnable task) {
@@ -95,7 +95,7 @@ final class EventLoops {
         }
     }
 
-    /** Has an event loop of the clients run a task, as {@link #execute} does. */
+    /** Runs a task on a client event loop, as {@link #execute} does. */
     void answer(Runnable task) {
         execute(clients.next(), task);
     }

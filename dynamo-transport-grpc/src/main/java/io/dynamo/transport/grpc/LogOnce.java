@@ -17,7 +17,7 @@ final class LogOnce {
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The limit of peers with a line in the last minute. */
+    /** The maximum number of peers logged per minute. */
     private static final int PEERS_MAX = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.transport.grpc");

@@ -20,7 +20,7 @@ final class MalformedRequests implements ServerInterceptor {
 
     /** Returns the service with this check. */
     static ServerServiceDefinition refusedBy(ServerServiceDefinition service) {
-        // Requests reach the interceptor as bytes, so that it sees how parsing them ends.
+        // Requests reach the interceptor as bytes, so that it can catch parse errors.
         return ServerInterceptors.intercept(
                 ServerInterceptors.useInputStreamMessages(service), new MalformedRequests());
     }

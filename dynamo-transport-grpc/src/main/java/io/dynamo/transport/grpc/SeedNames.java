@@ -52,7 +52,7 @@ final class SeedNames {
                     .toList();
             known.put(seed, nodes.size() > 1 ? nodes : List.of(seed));
         } catch (UnknownHostException e) {
-            // The attempt to connect to the name reports it.
+            // The connection attempt will report this failure.
             known.remove(seed);
         } finally {
             resolving.remove(seed);

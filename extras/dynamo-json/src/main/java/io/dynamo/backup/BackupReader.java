@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Reads what {@link BackupWriter} writes, gzipped or not. The file is known to be whole only after its last key. */
+/** Reads what {@link BackupWriter} writes, gzipped or not. The file is known to be complete only after its last key. */
 final class BackupReader implements Closeable {
     private static final int GZIP_FIRST_BYTE = 0x1f;
     // A line is in memory several times while it is parsed.
     private static final long LINE_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 10, 1 << 30);
 
-    /** The stores that the lines read so far name. One that only a hand-made line names is {@code UNDECIDED}. */
+    /** The stores seen so far. A store that appears only in hand-written lines is {@code UNDECIDED}. */
     final Map<String, StoreMode> stores = new TreeMap<>();
 
     private final Path file;
@@ -51,7 +51,7 @@ final class BackupReader implements Closeable {
     private boolean hasEnded;
     private Optional<Instant> completeBefore = Optional.empty();
 
-    /** Opens a file. In a hand-made one, header and trailer are optional, and the checksum does not count. */
+    /** Opens a file. In a hand-made one, header and trailer are optional, and the checksum is ignored. */
     BackupReader(Path file, boolean isHandMade) throws IOException {
         this.file = file;
         this.isHandMade = isHandMade;

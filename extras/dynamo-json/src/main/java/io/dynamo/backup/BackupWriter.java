@@ -63,7 +63,7 @@ final class BackupWriter {
         return c != 0xFFFD && (c >= ' ' || c == '\n' || c == '\r' || c == '\t');
     }
 
-    /** Ends the file. Without this call it is not even valid gzip, so a failed backup never looks whole. */
+    /** Ends the file. Without this call it is not even valid gzip, so a failed backup never looks complete. */
     void finish(Backup.Summary summary) throws IOException {
         write(JSON.createObjectNode()
                 .put("keys", summary.keys())

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Changes a document so that it shows what a saved one shows. The saved bytes themselves would lose the merge with a
+ * Changes a document to match the content of a saved one. The saved bytes themselves would lose the merge with a
  * concurrent update, which writes all the newer fields again (ADR 0049).
  */
 final class DocumentRestore {
@@ -58,7 +58,7 @@ final class DocumentRestore {
     }
 
     /**
-     * Returns whether a document still has the values that the change wrote. Sums may have moved on, but one that
+     * Returns whether a document still has the values that the change wrote. Sums may have changed since, but one that
      * has exactly doubled suggests that another restore has added it too.
      */
     boolean holdsIn(Document later) {

@@ -3,7 +3,7 @@ package io.dynamo.backup;
 import io.dynamo.api.Store;
 import io.dynamo.internal.Stores;
 
-/** Notices that a store was dropped. Requests do not: they go on in a new, empty store of the same name. */
+/** Detects that a store was dropped. Requests do not notice: they continue in a new, empty store of the same name. */
 record DropCheck(String name, Store<?> store, long generation) {
     DropCheck(String name, Store<?> store) {
         this(name, store, Stores.generation(store));

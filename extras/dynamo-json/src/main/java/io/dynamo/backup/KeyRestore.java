@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one key and, if need be, writes it. After a failure, the next attempt goes on where it was. Thread: one at a time. */
+/**
+ * Reads one key and, if need be, writes it. After a failure, the next attempt resumes where it stopped. Thread: one at
+ * a time.
+ */
 final class KeyRestore {
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
     private static final int OVERHEAD_BYTES = 1024;
@@ -60,7 +63,7 @@ final class KeyRestore {
         this.isDryRun = isDryRun;
     }
 
-    /** Restores the key. An attempt after a successful one reads it again, to see whether the write has held. */
+    /** Restores the key. An attempt after a successful one reads it again, to see whether the write has survived. */
     CompletableFuture<Effect> attempt() {
         return DONE.thenCompose(start -> next()).thenApply(ignored -> effect).toCompletableFuture();
     }
@@ -112,7 +115,7 @@ final class KeyRestore {
     }
 
     private CompletionStage<Void> decide(List<SavedKey.Value> found, Context context) {
-        // A key with only some of its siblings is what an interrupted restore leaves.
+        // An interrupted restore may leave a key with only some of its siblings.
         boolean isPart = wanted.values().containsAll(found);
         if (isPart && found.size() == wanted.values().size()) {
             return DONE;

@@ -1,7 +1,7 @@
 package io.dynamo.backup;
 
 /**
- * How far a backup or a restore has come.
+ * The progress of a backup or a restore.
  *
  * @param doing the current step, or what it waits for, in words
  * @param done the keys that this step has handled

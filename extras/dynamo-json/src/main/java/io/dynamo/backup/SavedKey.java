@@ -38,7 +38,10 @@ record SavedKey(String store, String key, List<Value> values) {
                         .toList());
     }
 
-    /** Merges sibling documents, since one may still hold what another has removed; unless the result is too large to restore. */
+    /**
+     * Merges sibling documents, since one may still hold what another has removed. Leaves them unmerged if the result
+     * is too large to restore.
+     */
     SavedKey merged(RestoreLimits limits) {
         if (values.size() < 2) {
             return this;

@@ -21,7 +21,7 @@ public final class Counters {
     record Counter(@Sum long count) {}
 
     private static final int SAMPLE = 16;
-    // So that only the first opening of a store on a node or client reads from it.
+    // Ensures that a node or client reads from a store only the first time it opens it.
     private static final Set<Store<Document>> CHECKED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -62,7 +62,7 @@ public final class Counters {
             }
             return fields;
         } catch (RuntimeException e) {
-            // Opening needs no quorum, and no thread that may block. Each operation still checks its own key.
+            // Opening must not require a quorum, or a thread that may block. Each operation still checks its own key.
             return List.of();
         }
     }

@@ -136,7 +136,7 @@ final class JsonPatch implements JsonDocuments.Patch {
         return false;
     }
 
-    /** Makes an object of each ancestor that is missing or null. A change below any other value would never be shown. */
+    /** Creates an object for each missing or null ancestor. A change below any other value would never be shown. */
     private void createParents(String path) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String ancestor = path.substring(0, end);
@@ -148,7 +148,7 @@ final class JsonPatch implements JsonDocuments.Patch {
         }
     }
 
-    /** Parses the stored text as well: a number may be written longer than it came, and then be too long to read. */
+    /** Parses the stored text as well: a number may grow when it is serialized, and become too long to read back. */
     private JsonNode parse(String path, String json) {
         try {
             String stored = Jackson.text(Jackson.MAPPER.readValue(limited(path, json), JsonNode.class));

@@ -41,7 +41,7 @@ final class RecordMapper<R extends Record> {
 
     /** Returns a new record, which shares nothing with others. */
     R read(String key, Document document) {
-        // Other classes skip the fields that they lack. A counter among records is a mistake in the name of its store.
+        // Other classes skip the fields that they lack. A counter among records means that the store name is wrong.
         if (type == Counters.Counter.class && !List.of("count").containsAll(document.children(""))) {
             throw new IllegalStateException(store + "/" + key + " is a record with the fields " + document.children("")
                     + ", not a counter: give the counters a store of their own");
@@ -70,7 +70,7 @@ final class RecordMapper<R extends Record> {
         }
     }
 
-    /** Takes the place of a record among others, and fails only when its value is asked for. */
+    /** A placeholder for an unreadable record in a result. Fails only when its value is asked for. */
     private record Unreadable<R>(String getKey, RuntimeException failure) implements Map.Entry<String, R> {
         @Override
         public R getValue() {
@@ -138,7 +138,7 @@ final class RecordMapper<R extends Record> {
 
     Document change(String key, Document stored, UnaryOperator<R> change) {
         R old = read(key, stored);
-        // Before the function runs, which may change the record's collections in place.
+        // Do this before calling the function, which may change the record's collections in place.
         JsonNode before = toJson(old);
         R next = Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
         Shape.Edit edit = new Shape.Edit(stored);

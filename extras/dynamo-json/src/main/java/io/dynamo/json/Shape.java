@@ -50,7 +50,9 @@ sealed interface Shape {
             changed = changed.remove(Document.path(parent, name));
         }
 
-        /** Stores an unchanged value that is not stored yet, so that it does not follow the next initial record. */
+        /**
+         * Stores an unchanged value that is not stored yet, so that a different initial record cannot change it later.
+         */
         void keep(String path, String value) {
             if (stored.get(path).isEmpty() && stored.sum(path) == 0) {
                 defaults.put(path, value);
@@ -100,7 +102,7 @@ sealed interface Shape {
             }
         }
 
-        /** Refuses a value that would be read as another, such as a subclass with more fields. */
+        /** Refuses a value that would be read back differently, such as a subclass with more fields. */
         void check(String path, String text) {
             String read;
             try {
@@ -130,7 +132,7 @@ sealed interface Shape {
                 throw new IllegalArgumentException(path + " = " + value + "; allowed for a sum: a whole number");
             }
             BigInteger total = StoredForm.count(value);
-            // A merge cannot refuse concurrent adds that pass the end of an int.
+            // A merge cannot refuse concurrent adds that overflow an int.
             return isInt && total.bitLength() >= Integer.SIZE
                     ? Jackson.NODES.numberNode(total.signum() > 0 ? Integer.MAX_VALUE : Integer.MIN_VALUE)
                     : Jackson.NODES.numberNode(total);

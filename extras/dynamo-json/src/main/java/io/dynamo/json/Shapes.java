@@ -61,7 +61,7 @@ final class Shapes {
 
     private record Use(JavaType type, Place place) {}
 
-    // Ends the descent into a record that contains itself.
+    // Stops the recursion into a record that contains itself.
     private final Map<Use, Shape> records = new HashMap<>();
 
     private Shapes() {}

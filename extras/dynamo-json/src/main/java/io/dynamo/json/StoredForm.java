@@ -10,7 +10,7 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Defines how JSON lies in a document (ADR 0050).
+ * Defines how JSON is stored in a document (ADR 0050).
  *
  * <ul>
  *   <li>An object is {@link Document#BRANCH}, with a child for each member.
@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * </ul>
  */
 final class StoredForm {
-    /** Not valid JSON, so that no value is taken for it. */
+    /** Not valid JSON, so that no value is mistaken for it. */
     static final String SET = "set";
 
     /** The value of each element. It identifies a set that has lost its own value to a concurrent delete. */
@@ -95,7 +95,10 @@ final class StoredForm {
         return document.set(Document.path(set, element), ELEMENT);
     }
 
-    /** Changes a number through its sum. One that concurrent updates took out of the range may move towards it. */
+    /**
+     * Changes a number through its sum. If concurrent updates took it out of range, it may still move back towards the
+     * range.
+     */
     static Document count(Document document, String path, BigInteger from, BigInteger to) {
         BigInteger max = BigInteger.valueOf(SUM_MAX);
         BigInteger change = to.subtract(from);

@@ -35,7 +35,7 @@ abstract class DataCommand implements Callable<Integer> {
 
     abstract void run(Store<byte[]> store) throws IOException;
 
-    /** Is called before a store is opened that does not exist, as opening creates it. */
+    /** Called before opening a store that does not exist, as opening creates it. */
     void beforeCreating(List<String> others) {
         throw new NoSuchElementException("store " + name + " does not exist; the cluster has "
                 + (others.isEmpty() ? "none" : String.join(", ", others)));

@@ -164,7 +164,7 @@ final class DynamoCommand extends ChangeCommands {
         }
     }
 
-    /** A busy cluster may not answer in time. That says nothing about the change, which goes on. */
+    /** A busy cluster may not answer in time. That says nothing about the change, which continues. */
     private void printProgress(ClusterAdmin admin) {
         try {
             Membership now = admin.members();

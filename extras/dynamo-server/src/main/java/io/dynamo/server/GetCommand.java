@@ -41,7 +41,7 @@ final class GetCommand extends DataCommand {
         }
     }
 
-    /** Never joins siblings: the result would pass for one value. */
+    /** Never joins siblings: the result would look like a single value. */
     private byte[] chosen(List<byte[]> values) {
         if (sibling == null ? values.size() == 1 : sibling >= 1 && sibling <= values.size()) {
             return values.get(sibling == null ? 0 : sibling - 1);

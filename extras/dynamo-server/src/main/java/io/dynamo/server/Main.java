@@ -76,7 +76,10 @@ public final class Main {
         return dynamo;
     }
 
-    /** A key or value such as {@code -hello} is parsed as {@code -h}. The help would then end with 0, and nothing done. */
+    /**
+     * A key or value such as {@code -hello} is parsed as {@code -h}. The command would then only print help and exit
+     * with 0.
+     */
     private static int run(ParseResult parsed) {
         boolean isHelp = false;
         for (ParseResult part = parsed; part != null; part = part.subcommand()) {
@@ -91,7 +94,7 @@ public final class Main {
         return new RunLast().execute(parsed);
     }
 
-    /** Prints only the message of a failure that a user can mend. Any other is a defect, and keeps its stack trace. */
+    /** Prints only the message of a failure that a user can fix. Any other is a bug, and keeps its stack trace. */
     private static int report(Exception thrown, CommandLine command, ParseResult parsed) throws Exception {
         Throwable failure = thrown instanceof ExecutionException ? thrown.getCause() : thrown;
         int exitCode;
@@ -112,7 +115,7 @@ public final class Main {
         } else {
             throw thrown;
         }
-        // The reader of a pipe, such as head, has all it wants.
+        // The reader of a pipe, such as head, has closed it.
         if (!"Broken pipe".equals(failure.getMessage())) {
             boolean isOnlyAName = failure instanceof FileSystemException file && file.getReason() == null;
             command.getErr().println(isOnlyAName ? failure : failure.getMessage());

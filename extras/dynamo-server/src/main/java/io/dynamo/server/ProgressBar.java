@@ -44,7 +44,7 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
         err.printf(Locale.ROOT, isTerminal ? "\r%-" + COLUMNS + "." + COLUMNS + "s" : "%s%n", text(progress));
     }
 
-    /** Prints a line that stays, in place of the bar. */
+    /** Prints a permanent line in place of the bar. */
     void println(String line) {
         close();
         err.println(line);
@@ -55,7 +55,7 @@ final class ProgressBar implements Consumer<Progress>, AutoCloseable {
         if (progress.total() == 0) {
             return text;
         }
-        // The total may be an estimate, so the bar never claims the end.
+        // The total may be an estimate, so the bar never shows completion.
         int percent = (int) Math.min(99, 100 * progress.done() / progress.total());
         int filled = percent * WIDTH / 100;
         return "[" + "#".repeat(filled) + ".".repeat(WIDTH - filled) + "] " + percent + "% " + text;

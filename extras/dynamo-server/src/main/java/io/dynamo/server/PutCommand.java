@@ -51,7 +51,7 @@ final class PutCommand extends DataCommand {
         store.put(key, bytes, read.context());
     }
 
-    /** A store has no type, so a new key is judged by the first entry. */
+    /** A store has no type, so for a new key the type is inferred from the first entry. */
     private boolean holdsRecords(Store<byte[]> store, ReadResult<byte[]> read) {
         if (!read.siblings().isEmpty()) {
             return asRecord(read).isPresent();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Runs a {@link Restore}, and prints how many keys had which effect. */
+/** Runs a {@link Restore}, and prints the number of keys for each outcome. */
 @Command(
         name = "restore",
         description = {

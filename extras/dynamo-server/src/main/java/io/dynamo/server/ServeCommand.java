@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ServeCommand implements Callable<Integer> {
 
-    /** Where a program differs from the library, which keeps a node in memory and out of the network. */
+    /** The server's own defaults. Those of the library keep a node in memory and off the network. */
     private static final Map<String, String> DEFAULTS =
             Map.of("transport.type", "grpc", "storage.engine", "rocksdb", "storage.rocksdb.path", "data");
 

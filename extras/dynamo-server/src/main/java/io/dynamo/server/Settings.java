@@ -51,7 +51,10 @@ final class Settings {
         return select((name, setting) -> !name.startsWith(CLIENT));
     }
 
-    /** Returns the settings of a client, and the variables that no node knows either, for the client to refuse. */
+    /**
+     * Returns the settings of a client. Includes variables that are not node settings either, so that the client
+     * rejects unknown ones.
+     */
     DynamoConfig ofClient() {
         return select((name, setting) ->
                 name.startsWith(CLIENT) || setting.origin().startsWith(PREFIX) && !SettingNames.isInKnownSection(name));

@@ -47,7 +47,10 @@ public final class DynamoAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration {
-        /** Up means serving. No node is ready while a member is down, so that would take all instances out at once. */
+        /**
+         * Up means serving. No node is ready while a member is down, so using readiness would take all instances out of
+         * service at once.
+         */
         @Bean
         @ConditionalOnEnabledHealthIndicator("dynamo")
         @ConditionalOnMissingBean(name = "dynamoHealthIndicator")

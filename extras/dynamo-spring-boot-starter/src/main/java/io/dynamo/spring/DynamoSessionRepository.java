@@ -23,8 +23,8 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
- * Keeps each session as a document, so that the changes of parallel requests merge. A session ends by a mark in its
- * document, because a delete takes only what it has seen (ADR 0048).
+ * Keeps each session as a document, so that the changes of parallel requests merge. A session is ended by a mark in its
+ * document, because a delete removes only what it has seen (ADR 0048).
  */
 final class DynamoSessionRepository implements FindByIndexNameSessionRepository<DynamoSession> {
     private static final Logger LOG = LoggerFactory.getLogger(DynamoSessionRepository.class);
@@ -32,13 +32,13 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
     /** Marks a logout. */
     private static final String REVOKED = "/revoked";
 
-    /** Marks a change of id. Its value tells the requests apart that have tried one. */
+    /** Marks a change of id. Its value distinguishes the requests that have attempted one. */
     private static final String SUCCESSOR = "/successor";
 
     /** A document stays this much longer than needed, because clocks differ. */
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
-    /** Stores allow no longer lifetime, and applications say "for ever" with {@code Integer.MAX_VALUE} seconds. */
+    /** The longest lifetime that stores allow. Applications express "forever" as {@code Integer.MAX_VALUE} seconds. */
     private static final int LIFETIME_DAYS_MAX = 3_600;
 
     private final Store<Document> store;
@@ -195,7 +195,9 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         return mergeVersions(key);
     }
 
-    /** Updates a document and renews its lifetime. Does so again if its content turns out to need another one. */
+    /**
+     * Updates a document and renews its lifetime. Repeats this if its content turns out to need a different lifetime.
+     */
     private Optional<Document> write(String key, Duration life, UnaryOperator<Optional<Document>> change) {
         Optional<Document> written = store.update(key, change, expiry(life));
         written.flatMap(DynamoSessionRepository::life)
@@ -225,7 +227,9 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
                 .map(state -> isMarked(document) ? markedLife(state.timeout()) : state.timeout());
     }
 
-    /** Beyond a cut that lasts one timeout, a request may still renew the session for another. */
+    /**
+     * Across a network partition that lasts one timeout, a request may still renew the session for a second timeout.
+     */
     private static Duration markedLife(Duration timeout) {
         return timeout.multipliedBy(2);
     }

@@ -36,7 +36,7 @@ final class SessionIds {
     }
 
     /**
-     * Replaces an id and its cookie by masks, or the masks by them. Each mask has the length of what it hides, so a
+     * Replaces an id and its cookie with masks, or the reverse. Each mask has the length of what it hides, so a
      * serialized value stays valid.
      */
     static String mask(String text, String id, boolean isHiding) {
