@@ -1,4 +1,7 @@
-/** What applications and plug-ins compile against. The module {@code io.dynamo.core} implements it. */
+/**
+ * A replicated key-value store that runs inside your application. Start with {@link io.dynamo.api.DynamoNode} and {@link
+ * io.dynamo.api.Store}. The module {@code io.dynamo.core} implements this API.
+ */
 // The modules that see the internal packages are built later. Protobuf declares its module name, but has no descriptor.
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.dynamo.api {

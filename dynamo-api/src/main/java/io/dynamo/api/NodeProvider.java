@@ -4,8 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Finds the implementation of a node, {@code dynamo-core}, so that this module need not depend on it. Applications do
- * not use it.
+ * For the library: finds the implementation of a node, {@code dynamo-core}, so that this module need not depend on it.
  */
 public interface NodeProvider {
 

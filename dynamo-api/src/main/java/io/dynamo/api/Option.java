@@ -1,8 +1,9 @@
 package io.dynamo.api;
 
+import io.dynamo.api.RequestOptions.Builder;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Changes one setting for a single request. A later option overrides an earlier one.
@@ -11,15 +12,23 @@ import java.util.Objects;
  * <p>In a cluster with fewer members than N, the configured R and W shrink to the number of members. A number set by a
  * request does not shrink: the request fails with {@link QuorumException}, and nothing is written.
  */
-public sealed interface Option {
+public final class Option {
+
+    final Consumer<Builder> setter;
+
+    Option(Consumer<Builder> setter) {
+        // A wrong argument fails where the option is created, not where it is used.
+        setter.accept(new Builder(null));
+        this.setter = setter;
+    }
 
     /**
      * Sets R, the number of replicas that must answer a read (Dynamo §4.5).
      *
      * @param replicas the number, 1 to N
      */
-    static Option r(int replicas) {
-        return new Replicas(Kind.R, replicas);
+    public static Option r(int replicas) {
+        return new Option(to -> to.r(replicas));
     }
 
     /**
@@ -27,8 +36,8 @@ public sealed interface Option {
      *
      * @param replicas the number, 1 to N
      */
-    static Option w(int replicas) {
-        return new Replicas(Kind.W, replicas);
+    public static Option w(int replicas) {
+        return new Option(to -> to.w(replicas));
     }
 
     /**
@@ -36,8 +45,8 @@ public sealed interface Option {
      *
      * @param replicas the number, 0 to N
      */
-    static Option pr(int replicas) {
-        return new Replicas(Kind.PR, replicas);
+    public static Option pr(int replicas) {
+        return new Option(to -> to.pr(replicas));
     }
 
     /**
@@ -45,8 +54,8 @@ public sealed interface Option {
      *
      * @param replicas the number, 0 to N
      */
-    static Option pw(int replicas) {
-        return new Replicas(Kind.PW, replicas);
+    public static Option pw(int replicas) {
+        return new Option(to -> to.pw(replicas));
     }
 
     /**
@@ -55,8 +64,8 @@ public sealed interface Option {
      *
      * @param replicas the number, 0 to N
      */
-    static Option durable(int replicas) {
-        return new Replicas(Kind.DURABLE, replicas);
+    public static Option durable(int replicas) {
+        return new Option(to -> to.durable(replicas));
     }
 
     /**
@@ -69,8 +78,8 @@ public sealed interface Option {
      *
      * @param lifetime the lifetime, 1 ms to 3650 days
      */
-    static Option expiresAfter(Duration lifetime) {
-        return new Lifetime(lifetime);
+    public static Option expiresAfter(Duration lifetime) {
+        return new Option(to -> to.expiresAfter(lifetime));
     }
 
     /**
@@ -78,13 +87,13 @@ public sealed interface Option {
      *
      * @param end the time, from 1970 to the year 9999; it is cut to whole milliseconds
      */
-    static Option expiresAt(Instant end) {
-        return new End(end);
+    public static Option expiresAt(Instant end) {
+        return new Option(to -> to.expiresAt(end));
     }
 
     /** Keeps the value that a put or an update writes forever, whatever the store or the former value says. */
-    static Option neverExpires() {
-        return Flag.NEVER_EXPIRES;
+    public static Option neverExpires() {
+        return new Option(Builder::neverExpires);
     }
 
     /**
@@ -93,8 +102,8 @@ public sealed interface Option {
      *
      * @param limit a positive duration
      */
-    static Option timeout(Duration limit) {
-        return new Timeout(limit, false);
+    public static Option timeout(Duration limit) {
+        return new Option(to -> to.timeout(limit));
     }
 
     /**
@@ -102,16 +111,16 @@ public sealed interface Option {
      *
      * @param limit a positive duration
      */
-    static Option timeoutAtMost(Duration limit) {
-        return new Timeout(limit, true);
+    public static Option timeoutAtMost(Duration limit) {
+        return new Option(to -> to.timeoutAtMost(limit));
     }
 
     /**
      * Sends a read to all N replicas at once, as in the paper. By default a read asks R replicas, and more if one is
      * slow.
      */
-    static Option askAll() {
-        return Flag.ASK_ALL;
+    public static Option askAll() {
+        return new Option(Builder::askAll);
     }
 
     /**
@@ -123,8 +132,8 @@ public sealed interface Option {
      *     its newest write is older than {@code session.lifetime}, the read does not wait; see
      *     {@link ReadResult#sessionExpired()}
      */
-    static Option session(Context seen) {
-        return new Session(seen);
+    public static Option session(Context seen) {
+        return new Option(to -> to.session(seen));
     }
 
     /**
@@ -133,8 +142,8 @@ public sealed interface Option {
      *
      * @param id the id of the first attempt
      */
-    static Option retryOf(WriteId id) {
-        return new Id(id, true);
+    public static Option retryOf(WriteId id) {
+        return new Option(to -> to.retryOf(id));
     }
 
     /**
@@ -143,8 +152,8 @@ public sealed interface Option {
      *
      * @param id a new id, whose random bits no other write uses
      */
-    static Option writeId(WriteId id) {
-        return new Id(id, false);
+    public static Option writeId(WriteId id) {
+        return new Option(to -> to.writeId(id));
     }
 
     /**
@@ -152,141 +161,20 @@ public sealed interface Option {
      *
      * @param key a key that begins with the scan's prefix, usually that of the last entry read; it need not exist
      */
-    static Option after(String key) {
-        return new After(key);
+    public static Option after(String key) {
+        return new Option(to -> to.after(key));
     }
 
     /**
      * Marks a put with a context as one sibling of a key from a backup. Merging replicas can take a key beyond
      * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link io.dynamo.api.admin.RestoreLimits} apply instead.
      */
-    static Option restored() {
-        return Flag.RESTORED;
+    public static Option restored() {
+        return new Option(Builder::restored);
     }
 
     /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
-    static Option trace() {
-        return Flag.TRACE;
-    }
-
-    /** The options that count replicas. */
-    enum Kind {
-        /** Answers of a read. */
-        R,
-        /** Acknowledgements of a write. */
-        W,
-        /** Answers of a read by primaries. */
-        PR,
-        /** Acknowledgements of a write by primaries. */
-        PW,
-        /** Synced acknowledgements of a write. */
-        DURABLE
-    }
-
-    /** The options that are either present or absent. */
-    enum Flag implements Option {
-        /** Ask all N replicas at once. */
-        ASK_ALL,
-        /** Apply the limits of a restore. */
-        RESTORED,
-        /** Record a trace. */
-        TRACE,
-        /** Keep the value forever. */
-        NEVER_EXPIRES
-    }
-
-    /** Sets a number of replicas. */
-    record Replicas(Kind kind, int count) implements Option {}
-
-    /**
-     * Limits the duration of a request.
-     *
-     * @param limit a positive duration
-     * @param onlyShortens whether a shorter configured timeout stays in force
-     */
-    record Timeout(Duration limit, boolean onlyShortens) implements Option {
-        /** Checks the range. */
-        public Timeout {
-            Objects.requireNonNull(limit, "limit");
-            if (limit.isNegative() || limit.isZero()) {
-                throw new IllegalArgumentException("timeout = " + limit + "; must be positive");
-            }
-        }
-    }
-
-    /**
-     * Limits the lifetime of a value.
-     *
-     * @param lifetime the lifetime, 1 ms to 3650 days
-     */
-    record Lifetime(Duration lifetime) implements Option {
-
-        private static final Duration SHORTEST = Duration.ofMillis(1);
-        private static final Duration LONGEST = Duration.ofDays(3_650);
-
-        /** Checks the range. */
-        public Lifetime {
-            Objects.requireNonNull(lifetime, "lifetime");
-            if (lifetime.compareTo(SHORTEST) < 0 || lifetime.compareTo(LONGEST) > 0) {
-                throw new IllegalArgumentException(
-                        "expiresAfter = " + lifetime + "; allowed: 1 ms to " + LONGEST.toDays() + " days");
-            }
-        }
-    }
-
-    /**
-     * Sets the time at which a value expires.
-     *
-     * @param end the time, from 1970 to the year 9999
-     */
-    record End(Instant end) implements Option {
-        private static final Instant FIRST = Instant.ofEpochMilli(1);
-        private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
-
-        /** Checks the range. */
-        public End {
-            Objects.requireNonNull(end, "end");
-            if (end.isBefore(FIRST) || end.isAfter(LAST)) {
-                throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + FIRST + " to " + LAST);
-            }
-        }
-    }
-
-    /**
-     * Refuses results that are older than what a session has seen.
-     *
-     * @param seen the context of the session's last read or write of the key
-     */
-    record Session(Context seen) implements Option {
-        /** Refuses null. */
-        public Session {
-            Objects.requireNonNull(seen, "seen");
-        }
-    }
-
-    /**
-     * Identifies a write.
-     *
-     * @param repeated whether the write may have been tried before
-     */
-    record Id(WriteId id, boolean repeated) implements Option {
-        /** Refuses null. */
-        public Id {
-            Objects.requireNonNull(id, "id");
-        }
-    }
-
-    /**
-     * Continues a scan.
-     *
-     * @param key the key after which the scan begins
-     */
-    record After(String key) implements Option {
-        /** Refuses null and the empty key. */
-        public After {
-            if (Objects.requireNonNull(key, "key").isEmpty()) {
-                throw new IllegalArgumentException("after is empty; allowed: a key that begins with the prefix");
-            }
-        }
+    public static Option trace() {
+        return new Option(Builder::trace);
     }
 }

@@ -11,7 +11,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * Finds plug-ins with {@link ServiceLoader}, first by the class loader of this library, then by the thread's context
+ * For the library: finds plug-ins with {@link ServiceLoader}, first by the class loader of this library, then by the thread's context
  * class loader.
  */
 public final class Plugins {

@@ -5,14 +5,14 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -196,7 +196,7 @@ class Operation<R> {
 
     /** Returns a put or a delete with the id and the expiry that the options give it. A document was stamped with that id. */
     final Write named(byte @Nullable [] value, Context seen, boolean isDocument) {
-        Option.Id given = options.id();
+        RequestOptions.Id given = options.id();
         return given == null
                 ? new Write(value, seen, options.expiry(), stores.newWriteId(), Attempt.ANONYMOUS, 0, null)
                 : new Write(

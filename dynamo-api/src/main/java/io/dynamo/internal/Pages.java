@@ -1,10 +1,10 @@
 package io.dynamo.internal;
 
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.spi.ByteStore.Page;
 import io.dynamo.spi.ByteStore.Scanned;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Spliterator;

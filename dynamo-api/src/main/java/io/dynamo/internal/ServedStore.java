@@ -1,9 +1,9 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteResult;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

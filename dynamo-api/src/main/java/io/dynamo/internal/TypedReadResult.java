@@ -2,6 +2,7 @@ package io.dynamo.internal;
 
 import io.dynamo.api.ConflictException;
 import io.dynamo.api.Context;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Trace;
@@ -9,7 +10,6 @@ import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
-import io.dynamo.spi.Expiry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,12 @@
 package io.dynamo.internal;
 
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
@@ -14,9 +17,6 @@ import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
-import io.dynamo.spi.Expiry;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.dynamo.spi;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.Expiry;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;

@@ -2,6 +2,7 @@ package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.FailoverCall.Operation;
@@ -23,7 +24,6 @@ import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.KeyGroups;
-import io.dynamo.spi.RequestOptions;
 import io.grpc.MethodDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

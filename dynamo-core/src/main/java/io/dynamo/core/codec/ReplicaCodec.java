@@ -7,6 +7,7 @@ import static io.dynamo.core.codec.Fields.set;
 import static io.dynamo.core.codec.Fields.wrap;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
@@ -25,7 +26,6 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.spi.ByteStore.Attempt;
-import io.dynamo.spi.Expiry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.dynamo.core.embedded;
 
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.RequestDefaults;
@@ -10,7 +11,6 @@ import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.RoutingTable;
-import io.dynamo.spi.RequestOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +47,8 @@ final class RequestOptionResolver {
         RoutingTable routing = node.routing();
         StoreQuorum quorum = routing.quorum(store);
         int members = routing.preferenceList(0).length;
-        int r = count("r", options.r(), quorum.r(), quorum.n(), members);
-        int pr = count("pr", options.pr(), configured(RequestDefaults::pr, 0), quorum.n(), members);
+        int r = count("r", 1, options.r(), quorum.r(), quorum.n(), members);
+        int pr = count("pr", 0, options.pr(), configured(RequestDefaults::pr, 0), quorum.n(), members);
         boolean askAll = options.askAll() || configured(RequestDefaults::askAll, false);
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
     }
@@ -60,10 +60,10 @@ final class RequestOptionResolver {
         StoreQuorum next = routing.movingQuorum(store);
         int n = Math.max(now.n(), next.n());
         int members = routing.preferenceList(0).length;
-        int w = count("w", options.w(), Math.max(now.w(), next.w()), n, members);
-        int pw = count("pw", options.pw(), configured(RequestDefaults::pw, 0), n, members);
+        int w = count("w", 1, options.w(), Math.max(now.w(), next.w()), n, members);
+        int pw = count("pw", 0, options.pw(), configured(RequestDefaults::pw, 0), n, members);
         Integer synced = options.durable();
-        int durable = count("durable", synced, configured(RequestDefaults::durable, 0), n, members);
+        int durable = count("durable", 0, synced, configured(RequestDefaults::durable, 0), n, members);
         if (synced != null && durable > 0 && node.engine().isInMemory()) {
             throw new IllegalArgumentException(
                     "option durable = " + durable + " for store " + store
@@ -73,9 +73,8 @@ final class RequestOptionResolver {
     }
 
     /** Checks a number of replicas. A configured one shrinks with the cluster; one that the request names does not. */
-    private int count(String name, @Nullable Integer named, int configured, int n, int members) {
+    private int count(String name, int least, @Nullable Integer named, int configured, int n, int members) {
         int count = named == null ? Math.min(configured, n) : named;
-        int least = name.length() == 1 ? 1 : 0;
         if (count < least || count > n) {
             throw new IllegalArgumentException(
                     name + " = " + count + " for store " + store + "; allowed: " + least + " to n = " + n);

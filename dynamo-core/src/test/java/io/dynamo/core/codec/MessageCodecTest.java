@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
@@ -67,7 +68,6 @@ import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ByteStore.Attempt;
-import io.dynamo.spi.Expiry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

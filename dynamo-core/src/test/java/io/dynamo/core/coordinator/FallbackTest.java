@@ -4,6 +4,7 @@ import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.Expiry;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreQuorum;
@@ -30,7 +31,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.spi.ByteStore.Attempt;
-import io.dynamo.spi.Expiry;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import java.util.ArrayList;

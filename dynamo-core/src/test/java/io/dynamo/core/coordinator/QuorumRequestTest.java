@@ -4,6 +4,7 @@ import static io.dynamo.core.coordinator.FakeLane.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
@@ -24,7 +25,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.Expiry;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;

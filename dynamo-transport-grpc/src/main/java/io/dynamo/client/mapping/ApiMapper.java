@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.GetResponse;
@@ -71,15 +72,15 @@ public final class ApiMapper {
     }
 
     /** Returns the id of a write as an option. If the client sent none, creates one. */
-    public static Option.Id named(WriteName name, Supplier<WriteId> fresh) {
+    public static RequestOptions.Id named(WriteName name, Supplier<WriteId> fresh) {
         if (name.hasId()) {
-            return new Option.Id(writeId(name.getId()), name.getRepeated());
+            return new RequestOptions.Id(writeId(name.getId()), name.getRepeated());
         }
         if (name.getRepeated()) {
             throw new IllegalArgumentException(
                     "name.repeated = true without name.id; allowed: the id of the first try");
         }
-        return new Option.Id(fresh.get(), false);
+        return new RequestOptions.Id(fresh.get(), false);
     }
 
     public static WriteResponse result(WriteResult result, long ring) {

@@ -12,6 +12,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -76,7 +77,7 @@ public final class ErrorMapper {
      * @param name the id of the write, and whether it may have been tried before
      * @param succeeded whether the node applied the write, and only the response could not be created
      */
-    public static StatusRuntimeException ofWrite(Throwable thrown, Option.Id name, boolean succeeded) {
+    public static StatusRuntimeException ofWrite(Throwable thrown, RequestOptions.Id name, boolean succeeded) {
         Throwable cause = Failures.unwrap(thrown);
         // The refusal of a retry keeps its kind; the outcome is set below.
         if (name.repeated()
@@ -105,7 +106,7 @@ public final class ErrorMapper {
     }
 
     /** Returns the error for a write that an overloaded node has not begun. Only that of a retry contains the id. */
-    public static StatusRuntimeException notBegun(Option.Id name) {
+    public static StatusRuntimeException notBegun(RequestOptions.Id name) {
         return name.repeated() ? ofWrite(NO_TURN, name, false) : notBegun();
     }
 

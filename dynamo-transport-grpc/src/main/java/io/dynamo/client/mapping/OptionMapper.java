@@ -1,11 +1,13 @@
 package io.dynamo.client.mapping;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Builder;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
-import io.dynamo.spi.Expiry;
-import io.dynamo.spi.RequestOptions;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -63,66 +65,69 @@ public final class OptionMapper {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(limit)));
     }
 
-    public static Option[] options(ReadOptions read) {
-        List<Option> options = new ArrayList<>();
+    public static Builder options(Verb verb, ReadOptions read) {
+Builder options = new Builder(verb);
         if (read.hasR()) {
-            options.add(Option.r(read.getR()));
+            options.r(read.getR());
         }
         if (read.hasPr()) {
-            options.add(Option.pr(read.getPr()));
+            options.pr(read.getPr());
         }
         if (read.getAskAll()) {
-            options.add(Option.askAll());
+            options.askAll();
         }
         if (!read.getSession().isEmpty()) {
-            options.add(Option.session(
-                    io.dynamo.api.Context.ofBytes(read.getSession().toByteArray())));
+            options.session(
+                    io.dynamo.api.Context.ofBytes(read.getSession().toByteArray()));
         }
         return common(options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getTrace());
     }
 
-    /** Returns the options of a write, after others that the request has outside them. */
-    public static Option[] options(WriteOptions write, Option... others) {
-        List<Option> options = new ArrayList<>(List.of(others));
+    public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id name) {
+Builder options = new Builder(verb);
+return fill(name.repeated() ? options.retryOf(name.id()) : options.writeId(name.id()), write).build();
+}
+
+public static Builder fill(Builder options, WriteOptions write) {
         if (write.hasW()) {
-            options.add(Option.w(write.getW()));
+            options.w(write.getW());
         }
         if (write.hasPw()) {
-            options.add(Option.pw(write.getPw()));
+            options.pw(write.getPw());
         }
         if (write.hasDurable()) {
-            options.add(Option.durable(write.getDurable()));
+            options.durable(write.getDurable());
         }
         if (write.getRestored()) {
-            options.add(Option.restored());
+            options.restored();
         }
         if (write.hasExpiresAfterMillis()) {
             long most = Long.MAX_VALUE / 1_000_000;
-            options.add(Option.expiresAfter(Duration.ofMillis(
+            options.expiresAfter(Duration.ofMillis(
                     Long.compareUnsigned(write.getExpiresAfterMillis(), most) > 0
                             ? most
-                            : write.getExpiresAfterMillis())));
+                            : write.getExpiresAfterMillis()));
         }
         if (write.hasExpiresAtMillis()) {
             long at = write.getExpiresAtMillis();
-            options.add(at == 0 ? Option.neverExpires() : Option.expiresAt(Instant.ofEpochMilli(at)));
+            if (at == 0) { options.neverExpires(); } else { options.expiresAt(Instant.ofEpochMilli(at)); }
         }
 
         return common(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());
     }
 
-    private static Option[] common(List<Option> options, @Nullable Integer millis, boolean trace) {
+    private static Builder common(Builder options, @Nullable Integer millis, boolean trace) {
         if (trace) {
-            options.add(Option.trace());
+            options.trace();
         }
         if (millis != null) {
-            options.add(Option.timeout(Duration.ofMillis(Integer.toUnsignedLong(millis))));
+            options.timeout(Duration.ofMillis(Integer.toUnsignedLong(millis)));
         }
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {
             long nanos = (long) (deadline.timeRemaining(TimeUnit.NANOSECONDS) * NODE_SHARE);
-            options.add(Option.timeoutAtMost(Duration.ofNanos(Math.max(1, nanos))));
+            options.timeoutAtMost(Duration.ofNanos(Math.max(1, nanos)));
         }
-        return options.toArray(Option[]::new);
+        return options;
     }
 }

@@ -3,6 +3,8 @@ package io.dynamo.client.service;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Option;
 import io.dynamo.api.Plugins;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
@@ -22,8 +24,6 @@ import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.JsonDocuments;
 import io.dynamo.spi.JsonDocuments.Patch;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.StreamObserver;
@@ -73,7 +73,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             // Without a mode, so that a read defines no store.
             ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
-            RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
+            RequestOptions options = OptionMapper.options(Verb.GET, request.getOptions()).build();
             return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApplyAsync(this::merged, rendering);
         });
@@ -128,12 +128,10 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     }
 
     private Option[] options(AdmittedCall call, String cluster, String store, WriteOptions wanted) {
-        Option[] given = OptionMapper.options(wanted);
+        Option given = RequestOptions.asOption(options -> OptionMapper.fill(options, wanted));
         long timeoutNanos = services.store(cluster, store, StoreMode.SIBLINGS)
                 .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
-        Option[] options = Arrays.copyOf(given, given.length + 1);
-        options[given.length] = Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)));
-        return options;
+        return new Option[] {given, Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)))};
     }
 
     /** A key that holds no document is the client's mistake. */

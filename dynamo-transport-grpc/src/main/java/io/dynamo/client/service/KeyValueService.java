@@ -3,6 +3,8 @@ package io.dynamo.client.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.mapping.ErrorMapper;
@@ -27,8 +29,6 @@ import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.spi.ClientService;
-import io.dynamo.spi.RequestOptions;
-import io.dynamo.spi.RequestOptions.Verb;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +67,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
-            RequestOptions options = RequestOptions.of(Verb.GET, OptionMapper.options(request.getOptions()));
+            RequestOptions options = OptionMapper.options(Verb.GET, request.getOptions()).build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
             if (request.getComplete()) {
                 return store.getComplete(request.getKey(), leftNanos)
@@ -86,7 +86,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
-            RequestOptions options = RequestOptions.of(Verb.KEYS, OptionMapper.options(request.getOptions()));
+            RequestOptions options = OptionMapper.options(Verb.KEYS, request.getOptions()).build();
             return store.keys(
                             request.getPage().toByteArray(),
                             options,
@@ -105,11 +105,11 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
-            List<Option> given = new ArrayList<>(List.of(OptionMapper.options(request.getOptions())));
+            RequestOptions.Builder given = OptionMapper.options(Verb.SCAN, request.getOptions());
             if (!request.getAfter().isEmpty()) {
-                given.add(Option.after(request.getAfter()));
+                given.after(request.getAfter());
             }
-            RequestOptions options = RequestOptions.of(Verb.SCAN, given.toArray(Option[]::new));
+            RequestOptions options = given.build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
             return store.scan(request.getPrefix(), request.getPage().toByteArray(), options, leftNanos)
                     .thenApply(page -> ApiMapper.page(page, node.ringDigest()));
@@ -162,9 +162,9 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             Content content,
             Seen seen,
             WriteOptions given,
-            Option.Id name) {
+            RequestOptions.Id name) {
         RequestOptions options =
-                RequestOptions.of(content.value == null ? Verb.DELETE : Verb.PUT, OptionMapper.options(given, name));
+                OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name);
         Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
         Write write = new Write(
                 content.value,
@@ -182,8 +182,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             WriteOptions options,
             WriteName given,
             StreamObserver<WriteResponse> answer,
-            BiFunction<AdmittedCall, Option.Id, CompletionStage<WriteResult>> work) {
-        Option.Id name;
+            BiFunction<AdmittedCall, RequestOptions.Id, CompletionStage<WriteResult>> work) {
+        RequestOptions.Id name;
         try {
             name = ApiMapper.named(given, services::newWriteId);
         } catch (RuntimeException e) {
@@ -211,7 +211,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         });
     }
 
-    private void answer(StreamObserver<WriteResponse> answer, Option.Id name, WriteResult result) {
+    private void answer(StreamObserver<WriteResponse> answer, RequestOptions.Id name, WriteResult result) {
         WriteResponse response;
         try {
             response = ApiMapper.result(result, services.node().ringDigest());

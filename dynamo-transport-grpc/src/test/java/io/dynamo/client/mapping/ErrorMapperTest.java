@@ -9,6 +9,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
@@ -72,10 +73,10 @@ class ErrorMapperTest {
     @Test
     void failedWrite_reportsItsId_andARetryIsNeverNotApplied() {
         RuntimeException refusal = new UnavailableException("closed");
-        Failure first = ErrorMapper.failureOf(ErrorMapper.ofWrite(refusal, new Option.Id(ID, false), false));
+        Failure first = ErrorMapper.failureOf(ErrorMapper.ofWrite(refusal, new RequestOptions.Id(ID, false), false));
         assertThat(ErrorMapper.outcome(first)).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(first.getWriteId()).isEqualTo(ApiMapper.writeId(ID));
-        Failure again = ErrorMapper.failureOf(ErrorMapper.ofWrite(refusal, new Option.Id(ID, true), false));
+        Failure again = ErrorMapper.failureOf(ErrorMapper.ofWrite(refusal, new RequestOptions.Id(ID, true), false));
         assertThat(ErrorMapper.outcome(again)).isEqualTo(Outcome.UNKNOWN);
     }
 

@@ -5,6 +5,7 @@ import com.sun.management.ThreadMXBean;
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.cart.UnionCart;
@@ -171,12 +172,12 @@ public enum Decoder {
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         try {
             switch (in.read()) {
-                case 0 -> OptionMapper.options(GetRequest.parser().parseFrom(in).getOptions());
+                case 0 -> OptionMapper.options(RequestOptions.Verb.GET, GetRequest.parser().parseFrom(in).getOptions());
                 case 1 -> MembershipMapper.change(ChangeRequest.parser().parseFrom(in));
                 default -> {
                     PutRequest put = PutRequest.parser().parseFrom(in);
-                    Option.Id name = ApiMapper.named(put.getName(), () -> new WriteId(1, 1));
-                    OptionMapper.options(put.getOptions(), name);
+                    RequestOptions.Id name = ApiMapper.named(put.getName(), () -> new WriteId(1, 1));
+                    OptionMapper.options(RequestOptions.Verb.PUT, put.getOptions(), name);
                     ApiMapper.context(put.getSeen());
                 }
             }

@@ -2,6 +2,7 @@ package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.CausalContext;
@@ -9,7 +10,6 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.spi.ByteStore.Attempt;
-import io.dynamo.spi.Expiry;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

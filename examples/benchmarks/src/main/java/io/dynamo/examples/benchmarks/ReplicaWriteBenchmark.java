@@ -2,6 +2,7 @@ package io.dynamo.examples.benchmarks;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.api.Expiry;
 import io.dynamo.api.Plugins;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.config.SettingsReader;
@@ -23,7 +24,6 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.Durability;
-import io.dynamo.spi.Expiry;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageProvider;

@@ -8,6 +8,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Trace;
 import io.dynamo.api.ValueException;
@@ -142,8 +143,8 @@ class CartsTest {
 
     private void note(String name, Object[] arguments) {
         Option[] options = (Option[]) arguments[arguments.length - 1];
-        Option.Timeout timeout = (Option.Timeout) options[0];
-        calls.add(name + " " + timeout.limit().toMillis());
+        Duration timeout = RequestOptions.of(RequestOptions.Verb.GET, options[0]).timeout();
+        calls.add(name + " " + timeout.toMillis());
         nanos += STEP.toNanos();
     }
 

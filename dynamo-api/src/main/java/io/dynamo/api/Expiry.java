@@ -1,7 +1,7 @@
-package io.dynamo.spi;
+package io.dynamo.api;
 
 /**
- * Says when a written value expires: some time after its version is created, at a fixed time, or never.
+ * For plug-ins: when a written value expires. That is some time after its version is created, at a fixed time, or never.
  *
  * @param afterMillis the lifetime; 0 if there is none
  * @param atMillis the fixed time, in milliseconds since 1970; 0 if there is none

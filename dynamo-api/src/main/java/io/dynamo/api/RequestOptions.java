@@ -1,0 +1,232 @@
+package io.dynamo.api;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * For plug-ins: the options of one operation.
+ * The last {@link Option} of each kind wins; an option that was not given is null.
+ *
+ * @param r the answers that a read needs
+ * @param pr how many of them must come from primaries
+ * @param askAll whether a read asks all N replicas at once
+ * @param session the versions that a read must include; {@link Context#none()} without a session
+ * @param after the key after which a scan begins; empty to begin at the start
+ * @param w the acknowledgements that a write needs
+ * @param pw how many of them must come from primaries
+ * @param durable how many of them must be synced to disk
+ * @param expiry when a written value expires
+ * @param id the id that the caller has given to a write
+ * @param timeoutAtMost an upper limit for the timeout, however it was set
+ * @param restored whether the limits of a restore apply
+ * @param trace whether to record the steps
+ */
+public record RequestOptions(
+        @Nullable Integer r,
+        @Nullable Integer pr,
+        boolean askAll,
+        Context session,
+        String after,
+        @Nullable Integer w,
+        @Nullable Integer pw,
+        @Nullable Integer durable,
+        @Nullable Expiry expiry,
+        @Nullable Id id,
+        @Nullable Duration timeout,
+        @Nullable Duration timeoutAtMost,
+        boolean restored,
+        boolean trace) {
+
+    /** The options of an operation without any. */
+    public static final RequestOptions NONE = new Builder(null).build();
+
+    /** The operations, each with the options that apply to it besides the timeouts. */
+    public enum Verb {
+        /** Reads a key. */
+        GET("get", "r pr askAll session trace"),
+        /** Lists keys. */
+        KEYS("keys", "r pr askAll"),
+        /** Reads the entries with a prefix. */
+        SCAN("scan", "r pr askAll after"),
+        /** Reads many keys. */
+        GET_ALL("getAll", "r pr askAll"),
+        /** Replaces the values of many keys. */
+        PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
+        /** Writes with a context. */
+        PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires restored"),
+        /** Deletes with a context. */
+        DELETE("delete", "w pw durable writeId retryOf trace"),
+        /** Reads a context, and writes with it. */
+        REPLACE("put", "r pr askAll session w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires"),
+        /** Reads a context, and deletes with it. */
+        REMOVE("delete", "r pr askAll session w pw durable writeId retryOf trace"),
+        /** Reads, changes and writes. */
+        UPDATE("update", "r pr askAll session w pw durable retryOf expiresAfter expiresAt neverExpires");
+
+        private final String method;
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of
+        private final List<String> options;
+
+        Verb(String method, String options) {
+            this.method = method;
+            this.options = List.of((options + " timeout timeoutAtMost").split(" "));
+        }
+
+        /** {@return the name of the store's method} */
+        @Override
+        public String toString() {
+            return method;
+        }
+    }
+
+    /**
+     * Collects the options of an operation.
+     *
+     * @throws IllegalArgumentException if one does not apply to the operation
+     */
+    public static RequestOptions of(Verb verb, Option... options) {
+        if (options.length == 0) {
+            return NONE;
+        }
+        Builder builder = new Builder(verb); for (Option option : options) { option.setter.accept(builder); } return builder.build();
+    }
+
+    /**
+     * Returns the timeout of the operation.
+     *
+     * @param configured the timeout that applies if no option sets one
+     * @return nanoseconds
+     */
+    public long timeoutNanos(Duration configured) {
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout == null ? configured : timeout);
+        // Half of the range leaves room for the deadlines that are computed from it.
+        return Math.min(
+                nanos, timeoutAtMost == null ? Long.MAX_VALUE / 2 : TimeUnit.NANOSECONDS.convert(timeoutAtMost));
+    }
+
+    /**
+     * Refuses a timeout within which a write could no longer be retried safely.
+     *
+     * @param retention how long the nodes remember write ids
+     * @throws IllegalArgumentException if the timeout is longer
+     */
+    public void checkWriteTimeout(Duration retention) {
+        if (timeout != null && timeoutNanos(retention) > retention.toNanos()) {
+            throw new IllegalArgumentException("timeout = " + TimeUnit.MILLISECONDS.convert(timeout)
+                    + " ms; allowed for a write: at most write-id.retention = " + retention.toMillis() + " ms");
+        }
+    }
+
+    /** {@return an option that makes several settings at once} It passes a remote client's options to a typed store. */
+    public static Option asOption(Consumer<Builder> setter) { return new Option(setter); }
+
+    /**
+     * Identifies a write.
+     *
+     * @param repeated whether the write may have been tried before
+     */
+    public record Id(WriteId id, boolean repeated) {}
+
+    /**
+     * Collects the options of one operation, on one thread. Each method throws {@link IllegalArgumentException} if its
+     * argument is out of range, or if the option does not apply to the operation.
+     */
+    public static final class Builder {
+        private static final Duration LIFETIME_MIN = Duration.ofMillis(1);
+        private static final Duration LIFETIME_MAX = Duration.ofDays(3_650);
+        private static final Instant END_MIN = Instant.ofEpochMilli(1);
+        private static final Instant END_MAX = Instant.parse("9999-12-31T23:59:59Z");
+
+        private final @Nullable Verb verb;
+private @Nullable Integer r;
+private @Nullable Integer pr;
+private boolean askAll;
+private Context session = Context.none();
+private String after = "";
+private @Nullable Integer w;
+private @Nullable Integer pw;
+private @Nullable Integer durable;
+private @Nullable Expiry expiry;
+private @Nullable Id id;
+private @Nullable Duration timeout;
+private @Nullable Duration timeoutAtMost;
+private boolean restored;
+private boolean trace;
+
+        /** Begins the options of an operation. Without a verb, all options apply. */
+        public Builder(@Nullable Verb verb) { this.verb = verb; }
+
+        /** Implements {@link Option#r}. */
+        public Builder r(int replicas) { r = replicas; return checkApplies("r"); }
+
+        /** Implements {@link Option#w}. */
+        public Builder w(int replicas) { w = replicas; return checkApplies("w"); }
+
+        /** Implements {@link Option#pr}. */
+        public Builder pr(int replicas) { pr = replicas; return checkApplies("pr"); }
+
+        /** Implements {@link Option#pw}. */
+        public Builder pw(int replicas) { pw = replicas; return checkApplies("pw"); }
+
+        /** Implements {@link Option#durable}. */
+        public Builder durable(int replicas) { durable = replicas; return checkApplies("durable"); }
+
+        /** Implements {@link Option#askAll}. */
+        public Builder askAll() { askAll = true; return checkApplies("askAll"); }
+
+        /** Implements {@link Option#restored}. */
+        public Builder restored() { restored = true; return checkApplies("restored"); }
+
+        /** Implements {@link Option#trace}. */
+        public Builder trace() { trace = true; return checkApplies("trace"); }
+
+        /** Implements {@link Option#session}. */
+        public Builder session(Context seen) { session = Objects.requireNonNull(seen, "seen"); return checkApplies("session"); }
+
+        /** Implements {@link Option#after}. */
+        public Builder after(String key) { if (Objects.requireNonNull(key, "key").isEmpty()) { throw new IllegalArgumentException("after is empty; allowed: a key that begins with the prefix"); } after = key; return checkApplies("after"); }
+
+        /** Implements {@link Option#expiresAfter}. */
+        public Builder expiresAfter(Duration lifetime) { Objects.requireNonNull(lifetime, "lifetime"); if (lifetime.compareTo(LIFETIME_MIN) < 0 || lifetime.compareTo(LIFETIME_MAX) > 0) { throw new IllegalArgumentException("expiresAfter = " + lifetime + "; allowed: 1 ms to " + LIFETIME_MAX.toDays() + " days"); } expiry = new Expiry(lifetime.toMillis(), 0); return checkApplies("expiresAfter"); }
+
+        /** Implements {@link Option#expiresAt}. */
+        public Builder expiresAt(Instant end) { if (Objects.requireNonNull(end, "end").isBefore(END_MIN) || end.isAfter(END_MAX)) { throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + END_MIN + " to " + END_MAX); } expiry = new Expiry(0, end.toEpochMilli()); return checkApplies("expiresAt"); }
+
+        /** Implements {@link Option#neverExpires}. */
+        public Builder neverExpires() { expiry = Expiry.NEVER; return checkApplies("neverExpires"); }
+
+        /** Implements {@link Option#writeId}. */
+        public Builder writeId(WriteId id) { this.id = new Id(Objects.requireNonNull(id, "id"), false); return checkApplies("writeId"); }
+
+        /** Implements {@link Option#retryOf}. */
+        public Builder retryOf(WriteId id) { this.id = new Id(Objects.requireNonNull(id, "id"), true); return checkApplies("retryOf"); }
+
+        /** Implements {@link Option#timeout}. */
+        public Builder timeout(Duration limit) { timeout = positive(limit); return checkApplies("timeout"); }
+
+        /** Implements {@link Option#timeoutAtMost}. */
+        public Builder timeoutAtMost(Duration limit) { timeoutAtMost = positive(limit); return checkApplies("timeoutAtMost"); }
+
+        /** {@return the options that were set} */
+        public RequestOptions build() { return new RequestOptions(r, pr, askAll, session, after, w, pw, durable, expiry, id, timeout, timeoutAtMost, restored, trace); }
+
+        private Builder checkApplies(String option) {
+            if (verb != null && !verb.options.contains(option)) { throw new IllegalArgumentException("option " + option + " does not apply to this call of " + verb + "; allowed: " + verb.options); }
+            return this;
+        }
+
+        private static Duration positive(Duration limit) {
+            if (Objects.requireNonNull(limit, "limit").isNegative() || limit.isZero()) { throw new IllegalArgumentException("timeout = " + limit + "; must be positive"); }
+            return limit;
+        }
+    }
+}
