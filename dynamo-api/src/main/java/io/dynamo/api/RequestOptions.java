@@ -2,10 +2,7 @@ package io.dynamo.api;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -97,7 +94,11 @@ public record RequestOptions(
         if (options.length == 0) {
             return NONE;
         }
-        Builder builder = new Builder(verb); for (Option option : options) { option.setter.accept(builder); } return builder.build();
+        Builder builder = new Builder(verb);
+        for (Option option : options) {
+            option.setter.accept(builder);
+        }
+        return builder.build();
     }
 
     /**
@@ -127,7 +128,9 @@ public record RequestOptions(
     }
 
     /** {@return an option that makes several settings at once} It passes a remote client's options to a typed store. */
-    public static Option asOption(Consumer<Builder> setter) { return new Option(setter); }
+    public static Option asOption(Consumer<Builder> setter) {
+        return new Option(setter);
+    }
 
     /**
      * Identifies a write.
@@ -147,85 +150,157 @@ public record RequestOptions(
         private static final Instant END_MAX = Instant.parse("9999-12-31T23:59:59Z");
 
         private final @Nullable Verb verb;
-private @Nullable Integer r;
-private @Nullable Integer pr;
-private boolean askAll;
-private Context session = Context.none();
-private String after = "";
-private @Nullable Integer w;
-private @Nullable Integer pw;
-private @Nullable Integer durable;
-private @Nullable Expiry expiry;
-private @Nullable Id id;
-private @Nullable Duration timeout;
-private @Nullable Duration timeoutAtMost;
-private boolean restored;
-private boolean trace;
+        private @Nullable Integer r;
+        private @Nullable Integer pr;
+        private boolean askAll;
+        private Context session = Context.none();
+        private String after = "";
+        private @Nullable Integer w;
+        private @Nullable Integer pw;
+        private @Nullable Integer durable;
+        private @Nullable Expiry expiry;
+        private @Nullable Id id;
+        private @Nullable Duration timeout;
+        private @Nullable Duration timeoutAtMost;
+        private boolean restored;
+        private boolean trace;
 
         /** Begins the options of an operation. Without a verb, all options apply. */
-        public Builder(@Nullable Verb verb) { this.verb = verb; }
+        public Builder(@Nullable Verb verb) {
+            this.verb = verb;
+        }
 
         /** Implements {@link Option#r}. */
-        public Builder r(int replicas) { r = replicas; return checkApplies("r"); }
+        public Builder r(int replicas) {
+            r = replicas;
+            return checkApplies("r");
+        }
 
         /** Implements {@link Option#w}. */
-        public Builder w(int replicas) { w = replicas; return checkApplies("w"); }
+        public Builder w(int replicas) {
+            w = replicas;
+            return checkApplies("w");
+        }
 
         /** Implements {@link Option#pr}. */
-        public Builder pr(int replicas) { pr = replicas; return checkApplies("pr"); }
+        public Builder pr(int replicas) {
+            pr = replicas;
+            return checkApplies("pr");
+        }
 
         /** Implements {@link Option#pw}. */
-        public Builder pw(int replicas) { pw = replicas; return checkApplies("pw"); }
+        public Builder pw(int replicas) {
+            pw = replicas;
+            return checkApplies("pw");
+        }
 
         /** Implements {@link Option#durable}. */
-        public Builder durable(int replicas) { durable = replicas; return checkApplies("durable"); }
+        public Builder durable(int replicas) {
+            durable = replicas;
+            return checkApplies("durable");
+        }
 
         /** Implements {@link Option#askAll}. */
-        public Builder askAll() { askAll = true; return checkApplies("askAll"); }
+        public Builder askAll() {
+            askAll = true;
+            return checkApplies("askAll");
+        }
 
         /** Implements {@link Option#restored}. */
-        public Builder restored() { restored = true; return checkApplies("restored"); }
+        public Builder restored() {
+            restored = true;
+            return checkApplies("restored");
+        }
 
         /** Implements {@link Option#trace}. */
-        public Builder trace() { trace = true; return checkApplies("trace"); }
+        public Builder trace() {
+            trace = true;
+            return checkApplies("trace");
+        }
 
         /** Implements {@link Option#session}. */
-        public Builder session(Context seen) { session = Objects.requireNonNull(seen, "seen"); return checkApplies("session"); }
+        public Builder session(Context seen) {
+            session = Objects.requireNonNull(seen, "seen");
+            return checkApplies("session");
+        }
 
         /** Implements {@link Option#after}. */
-        public Builder after(String key) { if (Objects.requireNonNull(key, "key").isEmpty()) { throw new IllegalArgumentException("after is empty; allowed: a key that begins with the prefix"); } after = key; return checkApplies("after"); }
+        public Builder after(String key) {
+            if (Objects.requireNonNull(key, "key").isEmpty()) {
+                throw new IllegalArgumentException("after is empty; allowed: a key that begins with the prefix");
+            }
+            after = key;
+            return checkApplies("after");
+        }
 
         /** Implements {@link Option#expiresAfter}. */
-        public Builder expiresAfter(Duration lifetime) { Objects.requireNonNull(lifetime, "lifetime"); if (lifetime.compareTo(LIFETIME_MIN) < 0 || lifetime.compareTo(LIFETIME_MAX) > 0) { throw new IllegalArgumentException("expiresAfter = " + lifetime + "; allowed: 1 ms to " + LIFETIME_MAX.toDays() + " days"); } expiry = new Expiry(lifetime.toMillis(), 0); return checkApplies("expiresAfter"); }
+        public Builder expiresAfter(Duration lifetime) {
+            Objects.requireNonNull(lifetime, "lifetime");
+            if (lifetime.compareTo(LIFETIME_MIN) < 0 || lifetime.compareTo(LIFETIME_MAX) > 0) {
+                throw new IllegalArgumentException(
+                        "expiresAfter = " + lifetime + "; allowed: 1 ms to " + LIFETIME_MAX.toDays() + " days");
+            }
+            expiry = new Expiry(lifetime.toMillis(), 0);
+            return checkApplies("expiresAfter");
+        }
 
         /** Implements {@link Option#expiresAt}. */
-        public Builder expiresAt(Instant end) { if (Objects.requireNonNull(end, "end").isBefore(END_MIN) || end.isAfter(END_MAX)) { throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + END_MIN + " to " + END_MAX); } expiry = new Expiry(0, end.toEpochMilli()); return checkApplies("expiresAt"); }
+        public Builder expiresAt(Instant end) {
+            if (Objects.requireNonNull(end, "end").isBefore(END_MIN) || end.isAfter(END_MAX)) {
+                throw new IllegalArgumentException("expiresAt = " + end + "; allowed: " + END_MIN + " to " + END_MAX);
+            }
+            expiry = new Expiry(0, end.toEpochMilli());
+            return checkApplies("expiresAt");
+        }
 
         /** Implements {@link Option#neverExpires}. */
-        public Builder neverExpires() { expiry = Expiry.NEVER; return checkApplies("neverExpires"); }
+        public Builder neverExpires() {
+            expiry = Expiry.NEVER;
+            return checkApplies("neverExpires");
+        }
 
         /** Implements {@link Option#writeId}. */
-        public Builder writeId(WriteId id) { this.id = new Id(Objects.requireNonNull(id, "id"), false); return checkApplies("writeId"); }
+        public Builder writeId(WriteId id) {
+            this.id = new Id(Objects.requireNonNull(id, "id"), false);
+            return checkApplies("writeId");
+        }
 
         /** Implements {@link Option#retryOf}. */
-        public Builder retryOf(WriteId id) { this.id = new Id(Objects.requireNonNull(id, "id"), true); return checkApplies("retryOf"); }
+        public Builder retryOf(WriteId id) {
+            this.id = new Id(Objects.requireNonNull(id, "id"), true);
+            return checkApplies("retryOf");
+        }
 
         /** Implements {@link Option#timeout}. */
-        public Builder timeout(Duration limit) { timeout = positive(limit); return checkApplies("timeout"); }
+        public Builder timeout(Duration limit) {
+            timeout = positive(limit);
+            return checkApplies("timeout");
+        }
 
         /** Implements {@link Option#timeoutAtMost}. */
-        public Builder timeoutAtMost(Duration limit) { timeoutAtMost = positive(limit); return checkApplies("timeoutAtMost"); }
+        public Builder timeoutAtMost(Duration limit) {
+            timeoutAtMost = positive(limit);
+            return checkApplies("timeoutAtMost");
+        }
 
         /** {@return the options that were set} */
-        public RequestOptions build() { return new RequestOptions(r, pr, askAll, session, after, w, pw, durable, expiry, id, timeout, timeoutAtMost, restored, trace); }
+        public RequestOptions build() {
+            return new RequestOptions(
+                    r, pr, askAll, session, after, w, pw, durable, expiry, id, timeout, timeoutAtMost, restored, trace);
+        }
 
         private Builder checkApplies(String option) {
-            if (verb != null && !verb.options.contains(option)) { throw new IllegalArgumentException("option " + option + " does not apply to this call of " + verb + "; allowed: " + verb.options); }
+            if (verb != null && !verb.options.contains(option)) {
+                throw new IllegalArgumentException(
+                        "option " + option + " does not apply to this call of " + verb + "; allowed: " + verb.options);
+            }
             return this;
         }
 
         private static Duration positive(Duration limit) {
-            if (Objects.requireNonNull(limit, "limit").isNegative() || limit.isZero()) { throw new IllegalArgumentException("timeout = " + limit + "; must be positive"); }
+            if (Objects.requireNonNull(limit, "limit").isNegative() || limit.isZero()) {
+                throw new IllegalArgumentException("timeout = " + limit + "; must be positive");
+            }
             return limit;
         }
     }

@@ -133,8 +133,8 @@ final class Bulk<I, R> {
         CompletableFuture<Void> next = new CompletableFuture<>();
         wake = next;
         pauseNanos = 0;
-        for (Runnable settle = ended.poll(); settle != null; settle = ended.poll()) {
-            settle.run();
+        for (Runnable completion = ended.poll(); completion != null; completion = ended.poll()) {
+            completion.run();
         }
         if (fatal == null && pauseNanos > 0 && !again.isEmpty() && inFlight() == 0) {
             return runtime.delay(pauseNanos);

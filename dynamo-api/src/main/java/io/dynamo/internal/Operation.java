@@ -2,7 +2,6 @@ package io.dynamo.internal;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.RequestOptions;

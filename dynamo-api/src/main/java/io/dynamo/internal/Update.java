@@ -182,7 +182,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     /** Sends a write with an unknown outcome again, after pauses that double, until the timeout ends (ADR 0008). */
     private Step<Optional<V>> repeat(Write sent, Optional<V> changed, DynamoException failure) {
         long spareNanos = leftNanos() - timeoutNanos / 16;
-        if (!mayPass(failure) || spareNanos <= 0) {
+        if (!isRetryable(failure) || spareNanos <= 0) {
             throw failure;
         }
         if (failure instanceof OverloadedException || failure.getCause() instanceof OverloadedException) {
@@ -200,10 +200,10 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     private boolean isWorthAnotherTry(DynamoException failure) {
-        return mayPass(failure) && ++tries < TRIES_MAX && hasTime();
+        return isRetryable(failure) && ++tries < TRIES_MAX && hasTime();
     }
 
-    private boolean mayPass(DynamoException failure) {
+    private boolean isRetryable(DynamoException failure) {
         return failure instanceof QuorumException
                 || failure instanceof WriteIdException && sinceMillis != 0 && unconfirmed == null
                 || failure instanceof OverloadedException

@@ -78,7 +78,7 @@ final class CallStream extends ClientCall.Listener<FrameBatch> {
         this.channels = channels;
         this.replyBytesMax = replyBytesMax;
         this.onRetired = onRetired;
-        this.stream = channels.to(node).newCall(CallProtocol.EXCHANGE, CallOptions.DEFAULT);
+        this.stream = channels.to(node).newCall(CallProtocol.MULTIPLEX, CallOptions.DEFAULT);
     }
 
     /** Opens the stream, which may fail at once. */

@@ -55,7 +55,7 @@ final class RingCache {
     private final ClientSettings settings;
     private final Channels channels;
     private final AtomicBoolean asking = new AtomicBoolean();
-    private volatile @Nullable Ring ring;
+    private volatile @Nullable ClientRing ring;
     private volatile RingResponse stores = RingResponse.getDefaultInstance();
     private volatile Map<String, Integer> replicas = Map.of();
     private final ClusterClock clock = new ClusterClock();
@@ -111,7 +111,7 @@ final class RingCache {
             String limit = asksAgain ? " within client.connect-timeout" : "";
             throw new UnavailableException("no seed has answered" + limit + ": " + tries);
         }
-        settleClock();
+        agreeOnClock();
     }
 
     /** Waits, and returns whether to ask again. A last attempt without enough time would hide why the others failed. */
@@ -151,7 +151,7 @@ final class RingCache {
     }
 
     /** Asks more nodes for their time if the first one and this process disagree: either clock may be wrong. */
-    private void settleClock() {
+    private void agreeOnClock() {
         for (Address node : known().members()) {
             if (!clock.isDisputed()) {
                 return;
@@ -171,7 +171,7 @@ final class RingCache {
 
     /** Fetches the ring from a node whose response named a different one. */
     void heard(long digest, Address node) {
-        Ring known = ring;
+        ClientRing known = ring;
         if (known != null && known.digest() != digest && System.nanoTime() - askedNanos > PAUSE_NANOS) {
             ask(node, known);
         }
@@ -179,7 +179,7 @@ final class RingCache {
 
     /** Fetches the ring from a random node, because a fixed one might have an outdated ring. */
     private void refresh() {
-        Ring known = ring;
+        ClientRing known = ring;
         if (known != null) {
             List<Address> nodes = known.members().stream()
                     .filter(node -> !channels.isDown(node))
@@ -196,12 +196,12 @@ final class RingCache {
     void askTime() {
         if (System.nanoTime() - askedTimeNanos >= PAUSE_NANOS) {
             askedTimeNanos = System.nanoTime();
-            Ring known = known();
+            ClientRing known = known();
             known.members().forEach(node -> fetchLater(node, known, () -> {}));
         }
     }
 
-    private void ask(Address node, Ring known) {
+    private void ask(Address node, ClientRing known) {
         if (asking.compareAndSet(false, true)) {
             askedNanos = System.nanoTime();
             fetchLater(node, known, () -> asking.set(false));
@@ -209,7 +209,7 @@ final class RingCache {
     }
 
     /** Fetches the ring without waiting for it. */
-    private void fetchLater(Address node, Ring known, Runnable ended) {
+    private void fetchLater(Address node, ClientRing known, Runnable ended) {
         StreamObserver<RingResponse> answer = new StreamObserver<>() {
             @Override
             public void onNext(RingResponse response) {
@@ -252,9 +252,9 @@ final class RingCache {
         stores = response;
         replicas = response.getStoresList().stream()
                 .collect(Collectors.toMap(StoreSettings::getName, StoreSettings::getN));
-        Ring known = ring;
+        ClientRing known = ring;
         if (known == null || known.digest() != response.getDigest()) {
-            Ring fresh = Ring.of(response);
+            ClientRing fresh = ClientRing.of(response);
             ring = fresh;
             Set<Address> needed = new LinkedHashSet<>(fresh.members());
             needed.addAll(settings.seeds());
@@ -319,8 +319,8 @@ final class RingCache {
         return reachableFirst(nodes);
     }
 
-    private Ring known() {
-        Ring known = ring;
+    private ClientRing known() {
+        ClientRing known = ring;
         if (known == null) {
             throw new IllegalStateException("the client is not connected");
         }
@@ -344,7 +344,7 @@ final class RingCache {
     /** Returns the address of a member; null if the cached ring has no such member. */
     @Nullable
     Address addressOf(String id) {
-        Ring known = known();
+        ClientRing known = known();
         int index = known.ids().indexOf(id);
         return index < 0 ? null : known.members().get(index);
     }

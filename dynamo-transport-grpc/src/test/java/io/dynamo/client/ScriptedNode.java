@@ -70,10 +70,10 @@ final class ScriptedNode {
         return new ScriptedNode(true);
     }
 
-    private ScriptedNode(boolean isDeaf) throws IOException {
-        ServerServiceDefinition calls = isDeaf
+    private ScriptedNode(boolean ignoresCalls) throws IOException {
+        ServerServiceDefinition calls = ignoresCalls
                 ? ServerServiceDefinition.builder(CallsGrpc.SERVICE_NAME)
-                        .addMethod(CallProtocol.EXCHANGE, (stream, headers) -> {
+                        .addMethod(CallProtocol.MULTIPLEX, (stream, headers) -> {
                             stream.sendHeaders(new Metadata());
                             return new ServerCall.Listener<>() {};
                         })

@@ -426,7 +426,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
             endWithoutThisNode(change, ended);
         } else if (change instanceof StoreDrop && core.membership().isInUse(number)) {
             ended.complete(members());
-        } else if (core.membership().hasSettledSince(number)) {
+        } else if (core.membership().isStableSince(number)) {
             Membership now = members();
             if (hasTakenEffect(change, now)) {
                 ended.complete(now);

@@ -39,7 +39,7 @@ final class Exchange {
     static final int CANDIDATES_MAX = 10_000;
 
     /** A write that has reached only one of the replicas looks like a difference: wait for it. */
-    static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long IN_FLIGHT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int LEAF_QUESTIONS_MAX = 8;
     private static final int PAGE = 256;
@@ -135,7 +135,7 @@ final class Exchange {
             end(State.EQUAL, 0);
         } else if (!lacking.isEmpty()) {
             copy = new RangeCopy(antiEntropy, calls, partition, lacking, this::endCopy);
-            copy.goOn();
+            copy.resume();
         } else {
             response.differing().forEach(this::take);
             next();
@@ -328,7 +328,7 @@ final class Exchange {
         }
         antiEntropy.lane.schedule(delayNanos, () -> {
             if (!hasEnded) {
-                new RecordSync(antiEntropy, calls, candidates, this::synced).goOn();
+                new RecordSync(antiEntropy, calls, candidates, this::synced).resume();
             }
         });
     }

@@ -46,7 +46,7 @@ final class ExchangeScheduler {
     private long armedNanos = Long.MAX_VALUE;
     private boolean isClosed;
 
-    private record Request(int partition, Peer peer, long settleNanos, Mode mode, Consumer<ExchangeResult> done) {}
+    private record Request(int partition, Peer peer, long inFlightNanos, Mode mode, Consumer<ExchangeResult> done) {}
 
     ExchangeScheduler(AntiEntropy antiEntropy, int number) {
         this.antiEntropy = antiEntropy;
@@ -86,8 +86,8 @@ final class ExchangeScheduler {
 
     void compareNow(int partition, Consumer<ExchangeResult> done) {
         others(partition)
-                .forEach(
-                        peer -> requested.add(new Request(partition, peer, Exchange.SETTLE_NANOS, Mode.COMPARE, done)));
+                .forEach(peer ->
+                        requested.add(new Request(partition, peer, Exchange.IN_FLIGHT_NANOS, Mode.COMPARE, done)));
         startNext();
     }
 
@@ -180,7 +180,7 @@ final class ExchangeScheduler {
                 begin(new Request(
                         pair.partition(),
                         peer,
-                        Exchange.SETTLE_NANOS,
+                        Exchange.IN_FLIGHT_NANOS,
                         Mode.COMPARE,
                         result -> timetable.put(pair, runtime.nanoTime() + pause(result.state()))));
             }
@@ -194,7 +194,7 @@ final class ExchangeScheduler {
 
     private void begin(Request what) {
         Exchange[] exchange = new Exchange[1];
-        exchange[0] = new Exchange(antiEntropy, what.partition(), what.peer(), what.settleNanos(), result -> {
+        exchange[0] = new Exchange(antiEntropy, what.partition(), what.peer(), what.inFlightNanos(), result -> {
             ended(exchange[0]);
             emit(what, exchange[0], result);
             what.done().accept(result);

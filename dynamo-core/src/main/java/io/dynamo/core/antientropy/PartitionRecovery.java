@@ -64,10 +64,10 @@ final class PartitionRecovery {
     private boolean hasWarned;
     private volatile List<String> waitingFor = List.of();
 
-    private record Compared(Peer peer, int copy, int restart) {
+    private record Compared(Peer peer, int dataGeneration, int restart) {
 
         boolean isLost() {
-            return copy != peer.copy();
+            return dataGeneration != peer.dataGeneration();
         }
     }
 
@@ -78,7 +78,7 @@ final class PartitionRecovery {
 
         int count;
         // Incomplete exchanges that have repaired nothing.
-        int inVain;
+        int failedAttempts;
 
         /** Returns whether both owners should rebuild their trees, and if so resets the count. */
         boolean takeRebuild() {
@@ -202,7 +202,7 @@ final class PartitionRecovery {
         List<Peer> reachable = others(partition).stream().filter(Peer::isLinked).toList();
         running += reachable.size();
         reachable.forEach(peer -> {
-            Compared with = new Compared(peer, peer.copy(), restarts);
+            Compared with = new Compared(peer, peer.dataGeneration(), restarts);
             boolean rebuild = unconfirmed(partition, peer).takeRebuild();
             scheduler.compareAtOnce(partition, peer, rebuild ? Mode.REBUILD : Mode.COMPARE, result -> {
                 running--;
@@ -253,10 +253,10 @@ final class PartitionRecovery {
     }
 
     private void warnIfStuck(int partition, Peer peer, ExchangeResult result) {
-        boolean isInVain = result.state() == ExchangeResult.State.PARTIAL && result.repaired() == 0;
-        if (isInVain
+        boolean hasFailed = result.state() == ExchangeResult.State.PARTIAL && result.repaired() == 0;
+        if (hasFailed
                 && routing().movingList(partition) != null
-                && ++unconfirmed(partition, peer).inVain == ATTEMPTS_BEFORE_WARNING
+                && ++unconfirmed(partition, peer).failedAttempts == ATTEMPTS_BEFORE_WARNING
                 && !hasWarned) {
             hasWarned = true;
             LOG.warn(

@@ -48,7 +48,7 @@ final class RangeCopy {
     }
 
     /** Requests the next range as soon as the limits of memory and rate allow it. */
-    void goOn() {
+    void resume() {
         if (calls.hasEnded()) {
             return;
         }
@@ -58,14 +58,14 @@ final class RangeCopy {
         }
         BackgroundMemory.Room room = calls.reserve(limiter.memory());
         if (room == null) {
-            goOnIn(BackgroundRateLimiter.WAIT_MIN_NANOS);
+            resumeIn(BackgroundRateLimiter.WAIT_MIN_NANOS);
         } else if (limiter.take(REQUEST_BYTES)) {
             String store = stores.element();
             calls.ask(
                     new RangeRequest(store, partition, from), RangeResponse.class, range -> merge(store, range, room));
         } else {
             calls.release(room);
-            goOnIn(limiter.turnNanos(REQUEST_BYTES));
+            resumeIn(limiter.turnNanos(REQUEST_BYTES));
         }
     }
 
@@ -100,11 +100,11 @@ final class RangeCopy {
         if (--merging == 0) {
             calls.release(room);
             // Let the lane's other tasks run first.
-            goOnIn(0);
+            resumeIn(0);
         }
     }
 
-    private void goOnIn(long nanos) {
-        antiEntropy.lane.schedule(nanos, this::goOn);
+    private void resumeIn(long nanos) {
+        antiEntropy.lane.schedule(nanos, this::resume);
     }
 }

@@ -59,7 +59,7 @@ final class RecordSync {
         this.done = done;
     }
 
-    void goOn() {
+    void resume() {
         if (isRunning) {
             return;
         }
@@ -85,7 +85,7 @@ final class RecordSync {
             done.done(isAllHere, isAllThere, repaired);
         } else {
             // Let the lane's other tasks run first.
-            antiEntropy.lane.schedule(delayNanos, this::goOn);
+            antiEntropy.lane.schedule(delayNanos, this::resume);
         }
     }
 
@@ -252,7 +252,7 @@ final class RecordSync {
         private void next() {
             requests.release(room);
             pending--;
-            goOn();
+            resume();
         }
     }
 }

@@ -69,7 +69,7 @@ public final class ClusterStates {
     // A state is being installed; the next one waits.
     private boolean isBusy;
     private boolean hasHeardAll;
-    private volatile Call stranger = new Call("", 0);
+    private volatile Call foreignCluster = new Call("", 0);
 
     /**
      * Starts with the stored state.
@@ -112,7 +112,7 @@ public final class ClusterStates {
     /**
      * Returns whether no partition moves, after the change with the given number, and all members that are up know it.
      */
-    public boolean hasSettledSince(long number) {
+    public boolean isStableSince(long number) {
         ClusterState state = current;
         return state.number() >= number && state.phase() == Phase.STABLE && isInUse(state.number());
     }
@@ -133,8 +133,8 @@ public final class ClusterStates {
     }
 
     /** Describes another cluster that has just called this node its member; empty if none has. Thread: any. */
-    public String calledByStranger() {
-        Call last = stranger;
+    public String calledByForeignCluster() {
+        Call last = foreignCluster;
         return services.runtime().nanoTime() - last.nanos() < CALL_NANOS ? last.problem() : "";
     }
 
@@ -181,7 +181,7 @@ public final class ClusterStates {
         if (current.number() > 0) {
             isBusy = true;
             copy(current);
-            settle(current.phase() == Phase.STABLE);
+            applyOwnership(current.phase() == Phase.STABLE);
         }
     }
 
@@ -243,7 +243,7 @@ public final class ClusterStates {
         try {
             ClusterState state = ClusterStateCodec.decode(message.state());
             if (state.id() != current.id() || state.owners().partitions() != services.partitions()) {
-                noteStranger(from, state);
+                noteForeignCluster(from, state);
             } else if (link != null && isAfter(latest, state)) {
                 sendTo(link);
             } else {
@@ -255,7 +255,7 @@ public final class ClusterStates {
     }
 
     /** This node may be the one that is in the wrong cluster, so it must not pass for a ready one. */
-    private void noteStranger(String from, ClusterState theirs) {
+    private void noteForeignCluster(String from, ClusterState theirs) {
         if (!theirs.currentIds().contains(services.id()) || !theirs.currentIds().contains(from)) {
             return;
         }
@@ -264,10 +264,10 @@ public final class ClusterStates {
                         + theirs.currentIds() + " lists this node as a member, but it belongs to " + cluster()
                         + ": if they are right, restart it with an empty data directory and their seeds; if not, give it"
                         + " another address, or remove it there";
-        if (calledByStranger().isEmpty()) {
+        if (calledByForeignCluster().isEmpty()) {
             LOG.warn("node {}: {}", services.id(), ForeignText.shown(problem));
         }
-        stranger = new Call(problem, services.runtime().nanoTime());
+        foreignCluster = new Call(problem, services.runtime().nanoTime());
     }
 
     private void follow(ClusterState state, String learnedFrom) {
@@ -388,7 +388,7 @@ public final class ClusterStates {
         current = next;
         LOG.info("node {}: {}", id, next);
         lanes.own(services.ownedIn(next));
-        settle(next.phase() == Phase.STABLE && hasMoved);
+        applyOwnership(next.phase() == Phase.STABLE && hasMoved);
     }
 
     /**
@@ -411,10 +411,10 @@ public final class ClusterStates {
     /**
      * Copies partitions that this node has gained, and deletes the ones that it has lost, unless that is already done.
      */
-    private void settle(boolean isAtRest) {
+    private void applyOwnership(boolean isAtRest) {
         long number = current.number();
         boolean drops = isAtRest && !isClean(number);
-        lanes.settle(
+        lanes.applyOwnership(
                 drops,
                 () -> services.control().execute(() -> {
                     isBusy = false;

@@ -23,14 +23,14 @@ public final class NoticeFilter {
     private final NodeServices services;
     private final Links links;
     private final ClusterStates states;
-    private final long session;
+    private final long incarnationId;
 
-    /** {@code session} identifies this incarnation. */
-    public NoticeFilter(NodeServices services, Links links, ClusterStates states, long session) {
+    /** {@code incarnationId} identifies this incarnation. */
+    public NoticeFilter(NodeServices services, Links links, ClusterStates states, long incarnationId) {
         this.services = services;
         this.links = links;
         this.states = states;
-        this.session = session;
+        this.incarnationId = incarnationId;
     }
 
     /** Returns whether a notice is to be handled. The few that strangers may send carry their own proof. */
@@ -48,7 +48,7 @@ public final class NoticeFilter {
         }
         return message instanceof HandshakeResponse
                 || message instanceof ClusterStateMessage
-                || (link.isLinked() && envelope.session() == session);
+                || (link.isLinked() && envelope.incarnationId() == incarnationId);
     }
 
     /** This node may have missed that join. The proof is the same as for a join: the secret, and another directory. */

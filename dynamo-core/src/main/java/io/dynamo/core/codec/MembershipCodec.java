@@ -184,7 +184,7 @@ final class MembershipCodec {
                 .setCluster(handshake.cluster())
                 .setProtocol(handshake.protocol())
                 .setDirectory(wrap(handshake.directory()))
-                .setSession(handshake.session())
+                .setIncarnationId(handshake.incarnationId())
                 .addAllSettings(map(handshake.settings(), MembershipCodec::encode))
                 .setNumber(handshake.number())
                 .setStartedMillis(state.startedMillis())
@@ -224,7 +224,7 @@ final class MembershipCodec {
                 in.getCluster(),
                 in.getProtocol(),
                 in.getDirectory().toByteArray(),
-                in.getSession(),
+                in.getIncarnationId(),
                 map(in.getSettingsList(), MembershipCodec::decode),
                 in.getNumber(),
                 new Handshake.DirectoryState(

@@ -40,7 +40,7 @@ final class MessageCodec {
     static byte[] encode(Envelope envelope) {
         Wire.Envelope.Builder out = Wire.Envelope.newBuilder()
                 .setFrom(envelope.from())
-                .setSession(envelope.session())
+                .setIncarnationId(envelope.incarnationId())
                 .setPlacement(envelope.placement())
                 .setHeard(envelope.heard())
                 .setRequest(envelope.request())
@@ -58,7 +58,7 @@ final class MessageCodec {
         }
         return new Envelope(
                 in.getFrom(),
-                in.getSession(),
+                in.getIncarnationId(),
                 in.getPlacement(),
                 in.getHeard(),
                 in.getRequest(),

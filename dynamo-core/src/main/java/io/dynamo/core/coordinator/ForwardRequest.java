@@ -207,7 +207,7 @@ final class ForwardRequest extends CoordinatedRequest {
                 return;
             }
             // The network may have delivered another copy of the frame to the incarnation that has ended.
-            mayBeMinted |= rejection.reason() == Rejection.Reason.STALE_SESSION;
+            mayBeMinted |= rejection.reason() == Rejection.Reason.STALE_INCARNATION;
             refusedBy(from, rejection.reason() + " " + rejection.detail());
             if (rejection.reason() == Rejection.Reason.OVERLOADED) {
                 refuse(new OverloadedException(from.id() + ": " + rejection.detail(), OperationLimit.RETRY_AFTER));

@@ -12,7 +12,7 @@ final class ReplicaCall {
 
     final Peer peer;
     final boolean isOwner;
-    private final int copy;
+    private final int dataGeneration;
     // The status of its last answer, if it was asked again since.
     private @Nullable Status earlierStatus;
     Status status = Status.NO_ANSWER;
@@ -28,12 +28,12 @@ final class ReplicaCall {
     ReplicaCall(Peer peer, boolean isOwner) {
         this.peer = peer;
         this.isOwner = isOwner;
-        this.copy = peer.copy();
+        this.dataGeneration = peer.dataGeneration();
     }
 
     /** Returns whether the replica has lost its data since it was asked: its acknowledgement no longer counts. */
     boolean isLost() {
-        return copy != peer.copy();
+        return dataGeneration != peer.dataGeneration();
     }
 
     boolean isOpen() {

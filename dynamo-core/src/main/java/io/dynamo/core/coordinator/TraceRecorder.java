@@ -27,7 +27,7 @@ final class TraceRecorder {
 
     private final String self;
     private final boolean isForCaller;
-    private final List<Exchange> exchanges = new ArrayList<>(4);
+    private final List<TracedCall> tracedCalls = new ArrayList<>(4);
     private List<String> preferenceList = List.of();
     private int n;
     private int required;
@@ -39,7 +39,7 @@ final class TraceRecorder {
     private String coordinator;
 
     /** A message and its answer. */
-    private static final class Exchange {
+    private static final class TracedCall {
         final String from;
         final String to;
         final What what;
@@ -55,7 +55,7 @@ final class TraceRecorder {
         What answer = What.ANSWER;
         String answerDetail = "";
 
-        Exchange(String from, String to, What what, long sentNanos, List<String> hintFor, String detail) {
+        TracedCall(String from, String to, What what, long sentNanos, List<String> hintFor, String detail) {
             this.from = from;
             this.to = to;
             this.what = what;
@@ -127,7 +127,7 @@ final class TraceRecorder {
 
     /** Records the versions in a replica's answer to a read. */
     void received(String from, VersionSet versions) {
-        Exchange last = lastTo(from);
+        TracedCall last = lastTo(from);
         if (last != null) {
             last.versions = versions;
         }
@@ -135,21 +135,21 @@ final class TraceRecorder {
 
     void sent(String to, What what, long nanos, List<String> hintFor, String detail) {
         String both = reason.isEmpty() || detail.isEmpty() ? reason + detail : reason + ", " + detail;
-        Exchange exchange = new Exchange(self, to, what, nanos, hintFor, both);
-        exchange.versions = sending;
-        exchanges.add(exchange);
+        TracedCall traced = new TracedCall(self, to, what, nanos, hintFor, both);
+        traced.versions = sending;
+        tracedCalls.add(traced);
         reason = "";
     }
 
     void sent(ReplicaCall call, What what, long nanos, String detail, boolean isSent) {
         sent(call.peer.id(), what, nanos, call.hintFor, detail);
-        exchanges.get(exchanges.size() - 1).isLost = !isSent;
+        tracedCalls.get(tracedCalls.size() - 1).isLost = !isSent;
     }
 
     /** Records that a write was forwarded to a node that may coordinate it. */
     void forwarded(String to, long nanos, boolean isSent) {
         sent(to, What.FORWARD, nanos, List.of(), "");
-        exchanges.get(exchanges.size() - 1).isLost = !isSent;
+        tracedCalls.get(tracedCalls.size() - 1).isLost = !isSent;
     }
 
     /** Records that a replica has accepted the request. */
@@ -165,7 +165,7 @@ final class TraceRecorder {
 
     /** Records a node's answer to the last message sent to it. */
     void answered(String from, What answer, long nanos, List<String> hintFor, String detail) {
-        Exchange last = lastTo(from);
+        TracedCall last = lastTo(from);
         if (last != null) {
             last.answeredNanos = nanos;
             last.answer = answer;
@@ -179,7 +179,7 @@ final class TraceRecorder {
      * part is assumed to lie halfway between the message to it and its answer.
      */
     void coordinatedBy(String other, long nanos, List<ReplicaAnswer> answers) {
-        Exchange forward = lastTo(other);
+        TracedCall forward = lastTo(other);
         if (forward == null) {
             return;
         }
@@ -192,7 +192,7 @@ final class TraceRecorder {
         }
         long begin = forward.sentNanos + Math.max(0, forward.answeredNanos - forward.sentNanos - longest) / 2;
         for (ReplicaAnswer answer : answers) {
-            Exchange write = new Exchange(other, answer.node(), What.WRITE, begin, List.of(), "");
+            TracedCall write = new TracedCall(other, answer.node(), What.WRITE, begin, List.of(), "");
             if (answer.status() != Status.NO_ANSWER && answer.status() != Status.UNREACHABLE) {
                 write.answeredNanos = begin + answer.elapsed().toNanos();
                 write.answer = answer.status() == Status.FAILED ? What.REFUSED : What.ACK;
@@ -200,15 +200,15 @@ final class TraceRecorder {
             }
             write.isForeign = true;
             write.isLost = answer.status() == Status.UNREACHABLE;
-            exchanges.add(write);
+            tracedCalls.add(write);
         }
     }
 
-    private @Nullable Exchange lastTo(String node) {
-        for (int i = exchanges.size() - 1; i >= 0; i--) {
-            Exchange exchange = exchanges.get(i);
-            if (exchange.to.equals(node) && exchange.from.equals(self) && exchange.answeredNanos == NEVER) {
-                return exchange;
+    private @Nullable TracedCall lastTo(String node) {
+        for (int i = tracedCalls.size() - 1; i >= 0; i--) {
+            TracedCall traced = tracedCalls.get(i);
+            if (traced.to.equals(node) && traced.from.equals(self) && traced.answeredNanos == NEVER) {
+                return traced;
             }
         }
         return null;
@@ -247,8 +247,8 @@ final class TraceRecorder {
 
     /** Returns the trace; {@code isOver} means that no more answers are expected. */
     private Trace trace(long nowNanos, boolean isOver) {
-        List<Trace.Message> messages = new ArrayList<>(2 * exchanges.size());
-        exchanges.forEach(exchange -> exchange.addTo(messages, isOver));
+        List<Trace.Message> messages = new ArrayList<>(2 * tracedCalls.size());
+        tracedCalls.forEach(traced -> traced.addTo(messages, isOver));
         messages.sort(Comparator.comparing(Trace.Message::at));
         return new Trace(
                 coordinator,

@@ -113,7 +113,7 @@ public final class RecoveryState {
     private final NodeRuntime runtime;
     private final MetaStore meta;
     // The state that reads depend on: a partition counts as recovered only when that is on disk.
-    private volatile Progress shown;
+    private volatile Progress published;
     private final AtomicReference<Progress> reached;
     private final AtomicBoolean isWriting = new AtomicBoolean();
     private final AtomicInteger uncheckedLosses = new AtomicInteger();
@@ -132,7 +132,7 @@ public final class RecoveryState {
         this.meta = new MetaStore(engine);
         byte[] bytes = meta.get(MetaKey.RECOVERY);
         Progress stored = bytes == null ? new Progress(State.FIRST_START, new BitSet()) : Progress.parse(bytes);
-        this.shown = stored;
+        this.published = stored;
         this.wasRolledBack = stored.state() == State.ROLLED_BACK;
         this.reached = new AtomicReference<>(stored);
         uncheckedLosses.set(wasRolledBack || stored.state() == State.DATA_LOST ? 1 : 0);
@@ -153,12 +153,12 @@ public final class RecoveryState {
     }
 
     public State state() {
-        return shown.state();
+        return published.state();
     }
 
     /** Returns whether a partition may lack data, so that its reads are rejected. */
     public boolean isIncomplete(int partition) {
-        return shown.lacks(partition);
+        return published.lacks(partition);
     }
 
     /**
@@ -166,7 +166,7 @@ public final class RecoveryState {
      * gaining.
      */
     public boolean isAfterLoss() {
-        State state = shown.state();
+        State state = published.state();
         return state != State.FIRST_START && state != State.COMPLETE;
     }
 
@@ -175,7 +175,7 @@ public final class RecoveryState {
      * them. True for an old copy of a directory until the partition is recovered.
      */
     public boolean mayDrop(int partition) {
-        Progress now = shown;
+        Progress now = published;
         return now.state() == State.ROLLED_BACK && now.lacks(partition);
     }
 
@@ -185,7 +185,7 @@ public final class RecoveryState {
      * @param all the number of partitions of the cluster
      */
     public int count(int all) {
-        Progress now = shown;
+        Progress now = published;
         return now.state() == State.UNKNOWN ? all : now.partitions().cardinality();
     }
 
@@ -202,7 +202,7 @@ public final class RecoveryState {
     }
 
     private boolean isRecovering() {
-        return !shown.partitions().isEmpty();
+        return !published.partitions().isEmpty();
     }
 
     /**
@@ -224,7 +224,7 @@ public final class RecoveryState {
             }
             if (reached.compareAndSet(before, before.with(incomplete))) {
                 isStored = false;
-                shown = reached();
+                published = reached();
                 write();
                 return isStored;
             }
@@ -243,7 +243,7 @@ public final class RecoveryState {
         if (before.state() != State.UNKNOWN || !reached.compareAndSet(before, first)) {
             return batch;
         }
-        shown = first;
+        published = first;
         return MetaKey.RECOVERY.put(batch, first.bytes());
     }
 
@@ -262,7 +262,7 @@ public final class RecoveryState {
             if (reached.compareAndSet(before, lost)) {
                 uncheckedLosses.incrementAndGet();
                 isStored = false;
-                shown = lost;
+                published = lost;
                 write();
             }
         }
@@ -285,7 +285,7 @@ public final class RecoveryState {
             wasRolledBack = true;
             uncheckedLosses.incrementAndGet();
             // Reject reads at once, before the state is on disk.
-            shown = reached();
+            published = reached();
             write();
         }
         return isStored;
@@ -313,7 +313,7 @@ public final class RecoveryState {
         Progress damaged = Objects.requireNonNull(reached.updateAndGet(before -> before.damaged(partitions)));
         uncheckedLosses.incrementAndGet();
         isStored = false;
-        shown = damaged;
+        published = damaged;
         write();
         rebuilt.put(KeySpace.META, MetaKey.RECOVERY.bytes(), damaged.bytes());
     }
@@ -367,7 +367,7 @@ public final class RecoveryState {
         while (before.partitions().get(partition) && !reached.compareAndSet(before, before.without(partition))) {
             before = reached();
         }
-        if (reached() != shown) {
+        if (reached() != published) {
             write();
         }
     }
@@ -392,7 +392,7 @@ public final class RecoveryState {
     private void written(Progress progress) {
         boolean isLatest = reached() == progress;
         if (isStored || isLatest) {
-            shown = progress;
+            published = progress;
         }
         if (!isStored && isLatest) {
             isStored = true;

@@ -32,7 +32,7 @@ final class HandoffRequest extends PendingRequest {
 
     private final Handoff handoff;
     private final boolean isSynced;
-    private final int copy;
+    private final int dataGeneration;
 
     HandoffRequest(
             PendingRequests requests,
@@ -48,7 +48,7 @@ final class HandoffRequest extends PendingRequest {
         this.isSynced = isSynced;
         this.page = page;
         this.placement = handoff.routing().digest();
-        this.copy = target.copy();
+        this.dataGeneration = target.dataGeneration();
     }
 
     /** Sends the record; returns false if the transport rejects it. */
@@ -76,7 +76,7 @@ final class HandoffRequest extends PendingRequest {
     protected void onResponse(Peer from, Message.Response response) {
         if (from == target) {
             end(
-                    !(response instanceof PutReplicaResponse stored) || copy != target.copy()
+                    !(response instanceof PutReplicaResponse stored) || dataGeneration != target.dataGeneration()
                             ? Ending.FAILED
                             : stored.mayDrop() ? Ending.KEPT : Ending.HANDED_OVER);
         }

@@ -71,7 +71,7 @@ final class HintRecount {
      * @return whether there is more to scan
      * @throws StorageException if the storage cannot be read; the slice may be tried again
      */
-    boolean goOn(int steps, BiConsumer<StoredKey, byte[]> found) {
+    boolean resume(int steps, BiConsumer<StoredKey, byte[]> found) {
         int left = steps;
         while (partition >= 0 && left > 0) {
             left--;

@@ -44,7 +44,7 @@ final class HintStore {
 
     /** Counts a slice of the hints from before the start; returns whether there are more. */
     boolean countMore() {
-        return recount.goOn(SLICE, (key, bytes) -> {
+        return recount.resume(SLICE, (key, bytes) -> {
             StoredRecord record = decode(key, bytes);
             if (record != null) {
                 counts.found(key, record);

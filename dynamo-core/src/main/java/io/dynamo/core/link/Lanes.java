@@ -32,7 +32,7 @@ public interface Lanes {
      * @param drops whether to delete the records of partitions that it does not own
      * @param done called when these are deleted
      */
-    void settle(boolean drops, Runnable done);
+    void applyOwnership(boolean drops, Runnable done);
 
     /**
      * Deletes the records that other replicas may have purged since this node's old copy of its directory was made.

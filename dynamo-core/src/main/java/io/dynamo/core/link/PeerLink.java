@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The link to one member: its session, latency and state. Thread: any. */
+/** The link to one member: its incarnation id, latency and state. Thread: any. */
 public final class PeerLink implements Peer {
     /** A link ends after three heartbeats without an answer, and one round of 200 ms. */
     public static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_200);
@@ -43,10 +43,10 @@ public final class PeerLink implements Peer {
     /**
      * The member's incarnation as of the latest handshake.
      *
-     * @param session the incarnation's session; 0 without a link
+     * @param id identifies the incarnation; 0 without a link
      * @param heard the highest number of its heartbeats received
      */
-    private record Incarnation(long session, long heard) {
+    private record Incarnation(long id, long heard) {
         static final Incarnation NONE = new Incarnation(0, 0);
     }
 
@@ -64,14 +64,14 @@ public final class PeerLink implements Peer {
     // Its directory is stored, or being written.
     private volatile boolean isStored;
     private byte[] directory = NONE;
-    private final AtomicInteger copy = new AtomicInteger();
+    private final AtomicInteger dataGeneration = new AtomicInteger();
     // Whether this incarnation of the member runs on an old copy.
     private boolean isRolledBack;
-    // The session with which the purge progress was compared.
-    private long comparedSession;
+    // The incarnation id with which the purge progress was compared.
+    private long comparedIncarnationId;
     private long answeredHeartbeat;
     // Another process that sends heartbeats with the member's id: since when, and whether that was logged.
-    private long otherSession;
+    private long otherIncarnationId;
     private long otherSinceNanos;
     private boolean isDuplicateReported;
     private boolean isReplyPending;
@@ -113,7 +113,7 @@ public final class PeerLink implements Peer {
      */
     public boolean follow(Handshake handshake) {
         Address announced = announcedAddress(handshake);
-        if (!announced.equals(address) && isLinked() && session() != handshake.session()) {
+        if (!announced.equals(address) && isLinked() && incarnationId() != handshake.incarnationId()) {
             return false;
         }
         address = announced;
@@ -191,7 +191,7 @@ public final class PeerLink implements Peer {
 
     @Override
     public boolean isLinked() {
-        return isSelf || incarnation().session() != 0;
+        return isSelf || incarnation().id() != 0;
     }
 
     private Incarnation incarnation() {
@@ -230,7 +230,7 @@ public final class PeerLink implements Peer {
 
     private boolean sendLinked(long request, long timeoutMicros, Message message) {
         Incarnation known = incarnation();
-        return known.session() != 0 && sendTo(address, known, request, timeoutMicros, message);
+        return known.id() != 0 && sendTo(address, known, request, timeoutMicros, message);
     }
 
     private boolean sendTo(Address to, Incarnation receiver, long request, long timeoutMicros, Message message) {
@@ -238,9 +238,15 @@ public final class PeerLink implements Peer {
             return false;
         }
         Envelope envelope = new Envelope(
-                sender.id(), receiver.session(), sender.placement(), receiver.heard(), request, timeoutMicros, message);
+                sender.id(),
+                receiver.id(),
+                sender.placement(),
+                receiver.heard(),
+                request,
+                timeoutMicros,
+                message);
         // A handshake goes to any node at the address, so that a wrong one can be reported.
-        MessageFrame frame = new MessageFrame(envelope, receiver.session() == 0 ? "" : id);
+        MessageFrame frame = new MessageFrame(envelope, receiver.id() == 0 ? "" : id);
         Transport transport = sender.transport();
         return fits(frame, transport.maxFrameBytes()) && transport.send(to, frame);
     }
@@ -276,7 +282,7 @@ public final class PeerLink implements Peer {
 
     @Override
     public void asked(long nowNanos) {
-        if (incarnation().session() != 0) {
+        if (incarnation().id() != 0) {
             responses.asked(nowNanos);
         }
     }
@@ -288,7 +294,7 @@ public final class PeerLink implements Peer {
 
     @Override
     public void doubted() {
-        if (incarnation().session() != 0) {
+        if (incarnation().id() != 0) {
             responses.doubted();
         }
     }
@@ -347,30 +353,30 @@ public final class PeerLink implements Peer {
         return noConnection.isEmpty() ? problem : noConnection;
     }
 
-    public long session() {
-        return incarnation().session();
+    public long incarnationId() {
+        return incarnation().id();
     }
 
     public void linked(Handshake handshake, long nowNanos) {
-        long newSession = handshake.session();
+        long newIncarnationId = handshake.incarnationId();
         long heartbeat = handshake.number();
         last = LastHeartbeat.of(handshake, nowNanos);
         boolean isOther = directory.length > 0 && !Arrays.equals(directory, handshake.directory());
-        boolean isOlder = handshake.state().rolledBack() && !(isRolledBack && session() == newSession);
+        boolean isOlder = handshake.state().rolledBack() && !(isRolledBack && incarnationId() == newIncarnationId);
         if (isOther || isOlder) {
-            copy.incrementAndGet();
+            dataGeneration.incrementAndGet();
         }
         directory = handshake.directory();
         isRolledBack = handshake.state().rolledBack();
         hasAcceptedUs = true;
         isTaken = false;
         Incarnation before = incarnation();
-        boolean isNew = before.session() != newSession;
+        boolean isNew = before.id() != newIncarnationId;
         if (isNew) {
             // Unanswered requests of the earlier incarnation say nothing about this one.
             responses.answered();
         }
-        incarnation.set(new Incarnation(newSession, isNew ? heartbeat : Math.max(before.heard(), heartbeat)));
+        incarnation.set(new Incarnation(newIncarnationId, isNew ? heartbeat : Math.max(before.heard(), heartbeat)));
     }
 
     /** Handles a heartbeat of the linked incarnation. */
@@ -379,14 +385,14 @@ public final class PeerLink implements Peer {
         last = LastHeartbeat.of(handshake, nowNanos);
         Incarnation known = incarnation();
         // Ignore heartbeats that a later one has overtaken, and do not restore a link that was lost meanwhile.
-        if (known.session() != 0 && heartbeat > known.heard()) {
-            incarnation.compareAndSet(known, new Incarnation(known.session(), heartbeat));
+        if (known.id() != 0 && heartbeat > known.heard()) {
+            incarnation.compareAndSet(known, new Incarnation(known.id(), heartbeat));
         }
     }
 
     @Override
-    public int copy() {
-        return copy.get();
+    public int dataGeneration() {
+        return dataGeneration.get();
     }
 
     @Override
@@ -415,15 +421,15 @@ public final class PeerLink implements Peer {
     }
 
     /**
-     * Returns whether the purge progress was compared with this session; confined to the control lane, as are the
+     * Returns whether the purge progress was compared with this incarnation id; confined to the control lane, as are the
      * following methods.
      */
-    public boolean isCompared(long session) {
-        return comparedSession == session;
+    public boolean isCompared(long incarnationId) {
+        return comparedIncarnationId == incarnationId;
     }
 
-    public void compared(long session) {
-        comparedSession = session;
+    public void compared(long incarnationId) {
+        comparedIncarnationId = incarnationId;
     }
 
     public void stored(boolean isOrWillBeStored) {
@@ -457,12 +463,12 @@ public final class PeerLink implements Peer {
      * Returns whether two processes use the member's id: a second process has sent heartbeats for longer than a link
      * outlives a dead process, and the linked one still sends them too. True once for each process.
      */
-    public boolean isDuplicated(long session, long nowNanos) {
-        if (!isLinked() || session == session()) {
+    public boolean isDuplicated(long incarnationId, long nowNanos) {
+        if (!isLinked() || incarnationId == incarnationId()) {
             return false;
         }
-        if (session != otherSession) {
-            otherSession = session;
+        if (incarnationId != otherIncarnationId) {
+            otherIncarnationId = incarnationId;
             otherSinceNanos = nowNanos;
             isDuplicateReported = false;
         }

@@ -52,10 +52,10 @@ final class HandshakePolicy {
     /**
      * Decides about a handshake.
      *
-     * @param isDeaf whether this node may have missed heartbeats lately
+     * @param mayHaveMissedHeartbeats whether this node may have missed heartbeats lately
      */
-    Judgement judge(PeerLink link, Handshake handshake, long nowNanos, BooleanSupplier isDeaf) {
-        if (link.isDuplicated(handshake.session(), nowNanos)) {
+    Judgement judge(PeerLink link, Handshake handshake, long nowNanos, BooleanSupplier mayHaveMissedHeartbeats) {
+        if (link.isDuplicated(handshake.incarnationId(), nowNanos)) {
             LOG.warn(
                     "node {}: two processes run as node {}: stop one, and never start a copy of a data directory",
                     settings.nodeId(),
@@ -85,7 +85,7 @@ final class HandshakePolicy {
                 return Judgement.of(Verdict.refused("node " + link.id() + " runs at " + link.address()
                         + " as well, or did so a moment ago: never start a copy of its data directory"));
             }
-            Judgement judgement = directories.judge(link.id(), directory, nowNanos, isDeaf);
+            Judgement judgement = directories.judge(link.id(), directory, nowNanos, mayHaveMissedHeartbeats);
             if (!judgement.isOfKnownDirectory()) {
                 return judgement;
             }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class Heartbeats {
 
     private final NodeServices services;
-    private final long session;
+    private final long incarnationId;
     private final List<Handshake.Setting> agreed;
     private final StaleDiskDetector staleDiskDetector;
     private final ClusterStates states;
@@ -35,13 +35,13 @@ final class Heartbeats {
 
     Heartbeats(
             NodeServices services,
-            long session,
+            long incarnationId,
             List<Handshake.Setting> agreed,
             StaleDiskDetector staleDiskDetector,
             ClusterStates states) {
         this.states = states;
         this.services = services;
-        this.session = session;
+        this.incarnationId = incarnationId;
         this.agreed = agreed;
         this.staleDiskDetector = staleDiskDetector;
         this.times = new HeartbeatTimes(
@@ -116,7 +116,7 @@ final class Heartbeats {
                 states.cluster(),
                 Handshake.PROTOCOL,
                 services.incarnations().directory(),
-                session,
+                incarnationId,
                 isLinked ? List.of() : agreed,
                 numbers.incrementAndGet(),
                 staleDiskDetector.state(isLinked),
@@ -148,7 +148,7 @@ final class Heartbeats {
         if (link.replyPending(true)) {
             String why = "its data directory is new to node " + services.id() + ", which is checking it";
             link.sendUnlinked(new HandshakeResponse(
-                    Verdict.refused(why), next(link, false), handshake.session(), handshake.number()));
+                    Verdict.refused(why), next(link, false), handshake.incarnationId(), handshake.number()));
         } else {
             link.sendUnlinked(next(link, false));
         }

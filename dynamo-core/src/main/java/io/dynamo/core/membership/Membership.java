@@ -62,7 +62,7 @@ public final class Membership {
     private static final long NO_LANE = 0xff;
 
     private final NodeServices services;
-    private final long session;
+    private final long incarnationId;
     private final Links all;
     private final Map<String, PeerLink> links;
     private final ClusterStates states;
@@ -86,9 +86,9 @@ public final class Membership {
     /** Starts with the stored cluster state, and without a link to any of its members. */
     public Membership(NodeServices services, Links all, Lanes lanes, ClusterState state) {
         this.services = services;
-        // Not derived from the incarnation, which every context token shows to clients: the session is known to
+        // Not derived from the incarnation, which every context token shows to clients: the incarnation id is known to
         // members only. Never 0, which stands for "no handshake yet".
-        this.session = services.runtime().random("session").nextLong() | 1L;
+        this.incarnationId = services.runtime().random("session").nextLong() | 1L;
         this.all = all;
         this.links = all.byId();
         this.detector = new FailureDetector(
@@ -100,12 +100,12 @@ public final class Membership {
         List<Handshake.Setting> agreed = SharedSettings.of(services.settings());
         this.directories = new DataDirectoryRegistry(services, links.keySet());
         this.states = new ClusterStates(services, all, lanes, state, directories::admit);
-        this.notices = new NoticeFilter(services, all, states, session);
+        this.notices = new NoticeFilter(services, all, states, incarnationId);
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
         this.dataLoss = new DataLossDetector(services, links.values(), states::current);
         this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
         this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions);
-        this.heartbeats = new Heartbeats(services, session, agreed, staleDisk, states);
+        this.heartbeats = new Heartbeats(services, incarnationId, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
                 services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::current);
     }
@@ -140,8 +140,8 @@ public final class Membership {
     /**
      * Returns whether no partition moves, after the change with the given number, and all members that are up know it.
      */
-    public boolean hasSettledSince(long number) {
-        return states.hasSettledSince(number);
+    public boolean isStableSince(long number) {
+        return states.isStableSince(number);
     }
 
     /** Returns whether all members that are up use the state with the given number, or a later one. */
@@ -256,8 +256,8 @@ public final class Membership {
     }
 
     /** Describes another cluster that has just called this node its member; empty if none has. */
-    public String calledByStranger() {
-        return states.calledByStranger();
+    public String calledByForeignCluster() {
+        return states.calledByForeignCluster();
     }
 
     /** Returns the routing table. */
@@ -298,9 +298,9 @@ public final class Membership {
         return List.of(all.routing().members());
     }
 
-    /** Returns the session, which identifies this incarnation to other nodes. */
-    public long session() {
-        return session;
+    /** Returns the incarnation id, which identifies this incarnation to other nodes. */
+    public long incarnationId() {
+        return incarnationId;
     }
 
     /**
@@ -325,7 +325,10 @@ public final class Membership {
     /** Learns the stores in a linked member's heartbeat as it arrives: the next frame may be a write to one of them. */
     public void learnStores(String from, Handshake heartbeat) {
         PeerLink link = links.get(from);
-        if (link != null && !link.isRemoved() && heartbeat.session() != 0 && heartbeat.session() == link.session()) {
+        if (link != null
+                && !link.isRemoved()
+                && heartbeat.incarnationId() != 0
+                && heartbeat.incarnationId() == link.incarnationId()) {
             services.stores().learn(heartbeat.stores().news());
         }
     }
@@ -365,7 +368,10 @@ public final class Membership {
             link.answer(
                     theirs,
                     new HandshakeResponse(
-                            Verdict.refused(why), heartbeats.next(link, true), theirs.session(), theirs.number()));
+                            Verdict.refused(why),
+                            heartbeats.next(link, true),
+                            theirs.incarnationId(),
+                            theirs.number()));
         } else if (!link.isLinked()) {
             refuse(link, why);
         }
@@ -409,10 +415,11 @@ public final class Membership {
             return;
         }
         Verdict verdict = judgement.verdict();
-        Handshake answer = heartbeats.next(link, handshake.state().isLinked() && handshake.session() == link.session());
-        link.answer(handshake, new HandshakeResponse(verdict, answer, handshake.session(), handshake.number()));
+        Handshake answer = heartbeats.next(
+                link, handshake.state().isLinked() && handshake.incarnationId() == link.incarnationId());
+        link.answer(handshake, new HandshakeResponse(verdict, answer, handshake.incarnationId(), handshake.number()));
         if (verdict.accepted()) {
-            if (handshake.session() == link.session()) {
+            if (handshake.incarnationId() == link.incarnationId()) {
                 link.heard(handshake, services.runtime().nanoTime());
             } else {
                 // It may be a late heartbeat of an earlier incarnation: the answer to ours will show that.
@@ -428,7 +435,7 @@ public final class Membership {
      * incarnation. Answers to earlier incarnations of this node are ignored, as its disk may have been replaced since.
      */
     private void onHandshakeResponse(PeerLink link, HandshakeResponse response) {
-        if (response.answered() != session() || !link.isInOrder(response.number())) {
+        if (response.answered() != incarnationId() || !link.isInOrder(response.number())) {
             LOG.debug("node {}: ignored an answer of {} to an outdated heartbeat", services.id(), link);
             return;
         }
@@ -478,16 +485,16 @@ public final class Membership {
 
     private DataDirectoryRegistry.Judgement judge(PeerLink link, Handshake handshake) {
         long now = services.runtime().nanoTime();
-        return handshakePolicy.judge(link, handshake, now, () -> isDeaf(now));
+        return handshakePolicy.judge(link, handshake, now, () -> mayHaveMissedHeartbeats(now));
     }
 
     /** Returns whether this node may have missed heartbeats: it started recently, or was paused. */
-    private boolean isDeaf(long nowNanos) {
+    private boolean mayHaveMissedHeartbeats(long nowNanos) {
         return nowNanos - roundDueNanos > OVERSLEPT_NANOS || nowNanos - listeningNanos < PeerLink.SILENCE_NANOS;
     }
 
     private void accept(PeerLink link, Handshake handshake) {
-        boolean isNew = link.session() != handshake.session();
+        boolean isNew = link.incarnationId() != handshake.incarnationId();
         long now = services.runtime().nanoTime();
         services.stores().learn(handshake.stores().news());
         services.floor().raise(handshake.floor().millis());

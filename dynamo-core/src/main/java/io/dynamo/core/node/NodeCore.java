@@ -324,14 +324,14 @@ public final class NodeCore {
     }
 
     private void onResponse(Peer from, Envelope envelope, Message.Response response) {
-        if (response instanceof ProbeResponse && envelope.session() == membership.session()) {
+        if (response instanceof ProbeResponse && envelope.incarnationId() == membership.incarnationId()) {
             from.replied();
             return;
         }
         int number = PendingRequests.laneOf(envelope.request());
-        // A node that was just restarted does not know our session yet, but may reject our request.
+        // A node that was just restarted does not know our incarnation id yet, but may reject our request.
         if (number < lanes.all().size()
-                && (envelope.session() == membership.session() || response instanceof Rejection)) {
+                && (envelope.incarnationId() == membership.incarnationId() || response instanceof Rejection)) {
             NodeLane lane = lanes.all().get(number);
             // Responses have extra room in the queue: the operations that fill the lane may be waiting for them.
             int answersMax = queueMax() + settings().limits().inFlightMax();

@@ -89,7 +89,7 @@ final class NodeHealth {
         List<String> missing = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         Optional.of(damage.problem()).filter(problem -> !problem.isEmpty()).ifPresent(reasons::add);
-        Optional.of(membership.calledByStranger())
+        Optional.of(membership.calledByForeignCluster())
                 .filter(call -> !call.isEmpty())
                 .ifPresent(reasons::add);
         for (Peer peer : membership.peers()) {

@@ -82,8 +82,8 @@ final class NodeLanes implements Lanes {
     private final List<NodeLane> lanes = new ArrayList<>();
     // When each member with pending hints or missed writes returned; kept until it has received them all.
     private final Map<String, Long> returned = new ConcurrentSkipListMap<>();
-    // The copy of its data on which each member was last linked; see Peer.copy().
-    private final Map<String, Integer> copies = new ConcurrentSkipListMap<>();
+    // The generation of its data on which each member was last linked; see Peer.dataGeneration().
+    private final Map<String, Integer> dataGenerations = new ConcurrentSkipListMap<>();
     private final RedundancyCheck redundancy;
     private final boolean hasHints;
 
@@ -271,7 +271,7 @@ final class NodeLanes implements Lanes {
     }
 
     @Override
-    public void settle(boolean drops, Runnable done) {
+    public void applyOwnership(boolean drops, Runnable done) {
         Runnable laneDone = countdown(lanes.size(), done);
         onEach(lane -> {
             lane.antiEntropy().ownersChanged();
@@ -374,8 +374,8 @@ final class NodeLanes implements Lanes {
      * be the last copy of a write: then those for all members are due.
      */
     void returned(Peer member) {
-        int copy = member.copy();
-        boolean hasLostData = copy != Objects.requireNonNullElse(copies.put(member.id(), copy), 0);
+        int dataGeneration = member.dataGeneration();
+        boolean hasLostData = dataGeneration != Objects.requireNonNullElse(dataGenerations.put(member.id(), dataGeneration), 0);
         (hasLostData ? List.of(links.routing().members()) : List.of(member)).forEach(this::handOffTo);
     }
 

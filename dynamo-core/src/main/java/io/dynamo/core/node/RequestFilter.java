@@ -26,8 +26,8 @@ final class RequestFilter {
     }
 
     boolean admits(Caller caller, Envelope envelope) {
-        if (envelope.session() != membership.session()) {
-            reject(caller, Rejection.Reason.STALE_SESSION);
+        if (envelope.incarnationId() != membership.incarnationId()) {
+            reject(caller, Rejection.Reason.STALE_INCARNATION);
             return false;
         }
         if (envelope.placement() != membership.placement() || caller.peer().isRemoved()) {

@@ -55,7 +55,9 @@ final class StorePolicies {
     /** Returns about how long a tombstone stays: its age, and the wait of a purge round. Zero if nothing is purged. */
     Duration tombstoneLifetime() {
         PurgePolicy purge = purgePolicy();
-        return purge.isNoted() ? settings.requests().messageLifetime().plusMillis(purge.millis()) : Duration.ZERO;
+        return purge.isPurgeEnabled()
+                ? settings.requests().messageLifetime().plusMillis(purge.millis())
+                : Duration.ZERO;
     }
 
     StorePolicy policy(String name) {

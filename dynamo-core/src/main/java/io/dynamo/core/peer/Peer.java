@@ -91,7 +91,7 @@ public interface Peer {
      *
      * @return a count kept by this node
      */
-    default int copy() {
+    default int dataGeneration() {
         return 0;
     }
 

@@ -79,10 +79,11 @@ public final class DataDirectoryRegistry {
     /**
      * Decides whether a member on a directory is accepted.
      *
-     * @param isDeaf whether this node may have missed heartbeats lately
+     * @param mayHaveMissedHeartbeats whether this node may have missed heartbeats lately
      * @throws StorageException if the stored directories cannot be read
      */
-    public Judgement judge(String member, DirectoryId directory, long nowNanos, BooleanSupplier isDeaf) {
+    public Judgement judge(
+            String member, DirectoryId directory, long nowNanos, BooleanSupplier mayHaveMissedHeartbeats) {
         if (member.equals(beingReplaced)) {
             // The disk may show the new directory before it is durable.
             return Judgement.of(
@@ -102,7 +103,7 @@ public final class DataDirectoryRegistry {
             return Judgement.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
         }
         heard.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.SILENCE_NANOS);
-        if (isDeaf.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
+        if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
             return Judgement.of(Verdict.taken(
                     "node " + member + " has a new data directory, but its known one may still be in use: retrying;"
                             + " if this persists, two processes use this node id, so stop one"));

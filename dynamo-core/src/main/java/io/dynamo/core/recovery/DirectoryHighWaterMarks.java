@@ -33,7 +33,7 @@ public final class DirectoryHighWaterMarks {
 
     /** The latest known state: the directory, its last incarnation, and how far that had written. */
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
-    private record State(byte[] directory, long session, long startedMillis, long commits) {
+    private record State(byte[] directory, long incarnationId, long startedMillis, long commits) {
 
         boolean isOf(Handshake handshake) {
             return Arrays.equals(directory, handshake.directory());
@@ -48,7 +48,7 @@ public final class DirectoryHighWaterMarks {
         byte[] bytes() {
             return ByteBuffer.allocate(BYTES)
                     .put(directory)
-                    .putLong(session)
+                    .putLong(incarnationId)
                     .putLong(startedMillis)
                     .putLong(commits)
                     .array();
@@ -77,7 +77,7 @@ public final class DirectoryHighWaterMarks {
     public boolean isRolledBack(String member, Handshake handshake) {
         State known = latest.get(member);
         StartupCheckpoint checkpoint = handshake.state().checkpoint();
-        if (known == null || !known.isOf(handshake) || known.session() == handshake.session()) {
+        if (known == null || !known.isOf(handshake) || known.incarnationId() == handshake.incarnationId()) {
             return false;
         }
         return known.isLaterThan(checkpoint.startedMillis(), checkpoint.commits())
@@ -92,12 +92,12 @@ public final class DirectoryHighWaterMarks {
         Handshake.DirectoryState state = handshake.state();
         long startedMillis = state.startedMillis();
         long commits = state.commits();
-        if (known != null && known.isOf(handshake) && known.session() == handshake.session()) {
+        if (known != null && known.isOf(handshake) && known.incarnationId() == handshake.incarnationId()) {
             // Heartbeats of one incarnation may overtake each other.
             startedMillis = Math.max(known.startedMillis(), startedMillis);
             commits = Math.max(known.commits(), commits);
         }
-        latest.put(member, new State(handshake.directory(), handshake.session(), startedMillis, commits));
+        latest.put(member, new State(handshake.directory(), handshake.incarnationId(), startedMillis, commits));
         HighWaterMark before = highWaterMarks.get(member);
         if (before != null && nowNanos - before.nanos() >= STORE_NANOS) {
             storeIfChanged(member, nowNanos);

@@ -102,7 +102,7 @@ public final class StaleDiskDetector {
 
     /** Returns whether a heartbeat has its sender's purge progress, or does not need it. */
     public boolean hasProgress(PeerLink member, Handshake handshake) {
-        return !handshake.state().isLinked() || member.isCompared(handshake.session());
+        return !handshake.state().isLinked() || member.isCompared(handshake.incarnationId());
     }
 
     /**
@@ -113,7 +113,7 @@ public final class StaleDiskDetector {
      */
     @Nullable
     public String problem(PeerLink member, Handshake handshake) {
-        if (member.isCompared(handshake.session())) {
+        if (member.isCompared(handshake.incarnationId())) {
             return null;
         }
         if (!hasProgress(member, handshake)) {
@@ -121,7 +121,7 @@ public final class StaleDiskDetector {
         }
         List<PurgeProgress> missing = missingPurges(handshake.state().progress());
         if (missing.isEmpty()) {
-            member.compared(handshake.session());
+            member.compared(handshake.incarnationId());
             return null;
         }
         // A new directory has no purge history, and nothing to delete. An old copy may have been reported before.

@@ -37,13 +37,13 @@ final class CommitQueue {
     }
 
     void write(CommitBatch batch) {
-        Lane home = Objects.requireNonNull(lane, "call confineTo first");
+        Lane confined = Objects.requireNonNull(lane, "call confineTo first");
         underWay.add(batch);
         try {
             engine.write(batch.writes, batch.durability, failure -> {
                 batch.end(failure);
                 if (!batch.met.compareAndSet(false, true)) {
-                    home.execute(this::goOn);
+                    confined.execute(this::resume);
                 }
             });
         } catch (StorageException e) {
@@ -52,11 +52,11 @@ final class CommitQueue {
         }
         // If the engine finished before it returned, skip the lane's queue.
         if (!batch.met.compareAndSet(false, true)) {
-            goOn();
+            resume();
         }
     }
 
-    private void goOn() {
+    private void resume() {
         for (CommitBatch first = underWay.peek(); first != null && first.isEnded(); first = underWay.peek()) {
             underWay.remove();
             ended.accept(first);

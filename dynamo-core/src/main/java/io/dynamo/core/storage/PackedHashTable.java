@@ -160,7 +160,7 @@ final class PackedHashTable {
     }
 
     private int find(byte[] key, long hash) {
-        for (int place = home(index, hash); index[place] != FREE; place = place + 1 & index.length - 1) {
+        for (int place = firstSlot(index, hash); index[place] != FREE; place = place + 1 & index.length - 1) {
             long entry = index[place];
             if (((entry ^ hash) & ~ADDRESS) == 0 && entry != REMOVED && entryArena.holds(entry & ADDRESS, key)) {
                 return place;
@@ -170,7 +170,7 @@ final class PackedHashTable {
     }
 
     private static int freePlace(long[] index, long hash) {
-        int place = home(index, hash);
+        int place = firstSlot(index, hash);
         while (index[place] != FREE) {
             place = place + 1 & index.length - 1;
         }
@@ -178,7 +178,7 @@ final class PackedHashTable {
     }
 
     /** Returns the preferred place of a hash. Works for index entries, too: they contain the bits that are used. */
-    private static int home(long[] index, long hash) {
+    private static int firstSlot(long[] index, long hash) {
         int shift = Integer.SIZE + Integer.numberOfLeadingZeros(index.length - 1);
         return (int) (hash >>> Math.max(EntryArena.ADDRESS_BITS, shift));
     }

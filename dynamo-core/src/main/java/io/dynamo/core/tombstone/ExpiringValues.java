@@ -23,17 +23,17 @@ public final class ExpiringValues implements CommitParticipant {
 
     private final Replica replica;
     private final DueQueue queue;
-    private final boolean isNoted;
+    private final boolean isPurgeEnabled;
 
     public ExpiringValues(Replica replica, StorageEngine engine, PurgePolicy policy) {
         this.replica = replica;
         this.queue = new DueQueue(engine, StoredKey.Queue.EXPIRY);
-        this.isNoted = policy.isNoted();
+        this.isPurgeEnabled = policy.isPurgeEnabled();
     }
 
     @Override
     public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
-        if (isOwned && isNoted) {
+        if (isOwned && isPurgeEnabled) {
             queue.move(key, dueMillis(before.set()), dueMillis(after.set()), batch);
         }
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberPoll {
 
-    private final PurgeLane home;
+    private final PurgeLane purgeLane;
     private final PurgeRequest request;
     private final Consumer<Map<String, PurgeResponse>> done;
     private final Map<String, PurgeResponse> answers = new TreeMap<>();
@@ -27,8 +27,9 @@ final class MemberPoll {
     private int open;
     private int triesLeft;
 
-    private MemberPoll(PurgeLane home, int tries, PurgeRequest request, Consumer<Map<String, PurgeResponse>> done) {
-        this.home = home;
+    private MemberPoll(
+            PurgeLane purgeLane, int tries, PurgeRequest request, Consumer<Map<String, PurgeResponse>> done) {
+        this.purgeLane = purgeLane;
         this.triesLeft = tries;
         this.request = request;
         this.done = done;
@@ -41,13 +42,13 @@ final class MemberPoll {
      * @param done receives the answers by member; silent members are missing
      */
     static void ask(
-            PurgeLane home,
+            PurgeLane purgeLane,
             List<Peer> members,
             int tries,
             PurgeRequest request,
             Consumer<Map<String, PurgeResponse>> done) {
-        MemberPoll memberPoll = new MemberPoll(home, tries, request, done);
-        home.memberPolls.add(memberPoll);
+        MemberPoll memberPoll = new MemberPoll(purgeLane, tries, request, done);
+        purgeLane.memberPolls.add(memberPoll);
         memberPoll.ask(members);
     }
 
@@ -58,10 +59,10 @@ final class MemberPoll {
         open = members.size() + 1;
         for (Peer member : members) {
             if (member.isSelf()) {
-                home.handler.answer(new Caller.Id(member.id(), 0), request, answer -> answered(member, answer));
+                purgeLane.handler.answer(new Caller.Id(member.id(), 0), request, answer -> answered(member, answer));
             } else {
                 requests.add(PeerRequest.ask(
-                        home.requests,
+                        purgeLane.requests,
                         member,
                         request,
                         answer -> answered(member, answer instanceof PurgeResponse purge ? purge : null)));
@@ -88,7 +89,7 @@ final class MemberPoll {
             return;
         }
         if (silent.isEmpty() || triesLeft == 0) {
-            home.memberPolls.remove(this);
+            purgeLane.memberPolls.remove(this);
             done.accept(answers);
         } else {
             List<Peer> again = List.copyOf(silent);

@@ -29,7 +29,7 @@ final class ObsoleteEntries {
 
     /** Returns when a record will have enough obsolete entries for a purge round; {@link Long#MAX_VALUE} for never. */
     long dueMillis(VersionSet set) {
-        if (!policy.isNoted() || policy.entries() == 0 || set.context().entries() <= policy.entries()) {
+        if (!policy.isPurgeEnabled() || policy.entries() == 0 || set.context().entries() <= policy.entries()) {
             return Long.MAX_VALUE;
         }
         Map<Actor, Long> ends = EndedIncarnations.ends(set.context());

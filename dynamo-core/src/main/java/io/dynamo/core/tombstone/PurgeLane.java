@@ -176,7 +176,7 @@ public final class PurgeLane implements PartitionListener {
     }
 
     private void look(int partition) {
-        if (sweeping.contains(partition) || !isSettled(partition)) {
+        if (sweeping.contains(partition) || !isStable(partition)) {
             return;
         }
         if (!tombstones.mayBeDue(partition, services.runtime().wallMillis())) {
@@ -198,13 +198,13 @@ public final class PurgeLane implements PartitionListener {
 
     /** Returns whether this node may start a round in a partition now. */
     boolean leads(int partition) {
-        return isSettled(partition)
+        return isStable(partition)
                 && isFirstOwner(partition)
                 && unlinked(partition).isEmpty();
     }
 
     /** A next owner has no part in purging yet, and could bring back versions that it copied earlier. */
-    private boolean isSettled(int partition) {
+    private boolean isStable(int partition) {
         return !services.recovery().isIncomplete(partition)
                 && !services.routing().isMoving();
     }

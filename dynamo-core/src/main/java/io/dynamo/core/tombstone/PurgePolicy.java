@@ -9,15 +9,15 @@ import java.util.function.Predicate;
  * Defines how old deleted records and obsolete version-vector entries must be before a purge round may remove them.
  *
  * @param millis the minimum age, by the wall clock of each member
- * @param isNoted whether this node looks for records to purge; it agrees to purges of other nodes in any case
+ * @param isPurgeEnabled whether this node looks for records to purge; it agrees to purges of other nodes in any case
  * @param entries the number of obsolete entries from which a record is examined; 0 for never
  * @param isLastWriteOnly whether the last write wins in a store, so that its readers see one version of a record
  */
-public record PurgePolicy(long millis, boolean isNoted, int entries, Predicate<String> isLastWriteOnly) {
+public record PurgePolicy(long millis, boolean isPurgeEnabled, int entries, Predicate<String> isLastWriteOnly) {
 
     /** Creates a policy for stores that keep siblings. */
-    public PurgePolicy(long millis, boolean isNoted, int entries) {
-        this(millis, isNoted, entries, store -> false);
+    public PurgePolicy(long millis, boolean isPurgeEnabled, int entries) {
+        this(millis, isPurgeEnabled, entries, store -> false);
     }
 
     /** Returns when a record will have been deleted for long enough; {@link DueQueue#NEVER} while it has a value. */

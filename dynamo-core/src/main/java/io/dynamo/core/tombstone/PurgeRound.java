@@ -27,7 +27,7 @@ final class PurgeRound {
     private static final long QUIESCE_MIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int TRIES = 3;
 
-    private final PurgeLane home;
+    private final PurgeLane purgeLane;
     private final int partition;
     private final String store;
     private final long epoch;
@@ -52,8 +52,14 @@ final class PurgeRound {
      * @param list the preference list of the partition, which contains all members
      * @param waiting called when the round begins to wait for old frames; the next round may start then
      */
-    PurgeRound(PurgeLane home, List<Candidate> batch, long epoch, Peer[] list, Runnable waiting, Consumer<Ended> done) {
-        this.home = home;
+    PurgeRound(
+            PurgeLane purgeLane,
+            List<Candidate> batch,
+            long epoch,
+            Peer[] list,
+            Runnable waiting,
+            Consumer<Ended> done) {
+        this.purgeLane = purgeLane;
         this.partition = batch.get(0).key().partition();
         this.store = batch.get(0).key().store();
         this.epoch = epoch;
@@ -61,12 +67,12 @@ final class PurgeRound {
         this.waiting = waiting;
         this.done = done;
         this.items = batch;
-        this.startNanos = home.services.runtime().nanoTime();
+        this.startNanos = purgeLane.services.runtime().nanoTime();
         this.placement = placement();
     }
 
     private long placement() {
-        return home.services.routing().digest();
+        return purgeLane.services.routing().digest();
     }
 
     void start() {
@@ -76,7 +82,7 @@ final class PurgeRound {
     private List<Peer> owners() {
         List<Peer> owners = new ArrayList<>();
         for (Peer peer : list) {
-            if (home.services.owners().owner(items.get(0).key(), peer.id()) != null) {
+            if (purgeLane.services.owners().owner(items.get(0).key(), peer.id()) != null) {
                 owners.add(peer);
             }
         }
@@ -92,8 +98,8 @@ final class PurgeRound {
         List<PurgeRequest.Item> asked = items.stream()
                 .map(one -> new PurgeRequest.Item(one.key().key(), one.digest(), one.entries()))
                 .toList();
-        MemberPoll.ask(home, members, tries, new PurgeRequest(step, partition, epoch, store, asked), answers -> {
-            if (!home.isClosed()) {
+        MemberPoll.ask(purgeLane, members, tries, new PurgeRequest(step, partition, epoch, store, asked), answers -> {
+            if (!purgeLane.isClosed()) {
                 taken.accept(answers);
             }
         });
@@ -134,11 +140,11 @@ final class PurgeRound {
             boolean isClear = answers.size() == list.length
                     && answers.values().stream()
                             .allMatch(answer -> answer.agreed().size() == items.size());
-            long limitNanos = Math.max(QUIESCE_MIN_NANOS, waitNanos(home.services));
-            if (isClear || home.services.runtime().nanoTime() - startNanos >= limitNanos) {
+            long limitNanos = Math.max(QUIESCE_MIN_NANOS, waitNanos(purgeLane.services));
+            if (isClear || purgeLane.services.runtime().nanoTime() - startNanos >= limitNanos) {
                 quiesced(answers);
             } else {
-                home.later(AGAIN_NANOS, this::quiesce);
+                purgeLane.later(AGAIN_NANOS, this::quiesce);
             }
         });
     }
@@ -148,7 +154,7 @@ final class PurgeRound {
         if (items.isEmpty()) {
             end(epoch);
         } else {
-            home.later(waitNanos(home.services), this::confirm);
+            purgeLane.later(waitNanos(purgeLane.services), this::confirm);
             waiting.run();
         }
     }

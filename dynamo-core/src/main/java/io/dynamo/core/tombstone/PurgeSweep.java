@@ -23,7 +23,7 @@ final class PurgeSweep {
     private static final int BYTES_MAX = 32 << 10;
     private static final int ENTRY_BYTES = 32;
 
-    private final PurgeLane home;
+    private final PurgeLane purgeLane;
     private final int partition;
     private final long dueMillis;
     private final Consumer<List<String>> done;
@@ -38,8 +38,8 @@ final class PurgeSweep {
     /**
      * @param done receives the members that did not agree to all records
      */
-    PurgeSweep(PurgeLane home, int partition, long dueMillis, Consumer<List<String>> done) {
-        this.home = home;
+    PurgeSweep(PurgeLane purgeLane, int partition, long dueMillis, Consumer<List<String>> done) {
+        this.purgeLane = purgeLane;
         this.partition = partition;
         this.dueMillis = dueMillis;
         this.done = done;
@@ -47,10 +47,10 @@ final class PurgeSweep {
 
     /** Starts the next round. */
     void next() {
-        if (!home.leads(partition)) {
+        if (!purgeLane.leads(partition)) {
             endOne();
-        } else if (home.isBusy()) {
-            home.later(PurgeLane.SECOND_NANOS, this::next);
+        } else if (purgeLane.isBusy()) {
+            purgeLane.later(PurgeLane.SECOND_NANOS, this::next);
         } else if (!batches.isEmpty() || wantsPage && readPage()) {
             new Turn().start(batches.remove());
         } else {
@@ -60,7 +60,7 @@ final class PurgeSweep {
 
     /** Splits the next page into batches of one store and a limited size; returns whether there are any. */
     private boolean readPage() {
-        Tombstones.Page page = home.due(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
+        Tombstones.Page page = purgeLane.due(partition, dueMillis, last, PurgeRequest.ITEMS_MAX);
         last = page.last();
         wantsPage = false;
         List<Candidate> batch = new ArrayList<>();
@@ -95,19 +95,19 @@ final class PurgeSweep {
 
         void start(List<Candidate> batch) {
             open++;
-            home.startRound(batch, this::waiting, this::ended);
+            purgeLane.startRound(batch, this::waiting, this::ended);
         }
 
         private void waiting() {
             hasWaited = true;
             wantsPage = last != null;
-            home.soon(PurgeSweep.this::next);
+            purgeLane.soon(PurgeSweep.this::next);
         }
 
         private void ended(List<String> refusing) {
             blockedBy.addAll(refusing);
             if (!hasWaited) {
-                home.soon(PurgeSweep.this::next);
+                purgeLane.soon(PurgeSweep.this::next);
             }
             endOne();
         }

@@ -65,7 +65,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     /** Moves the entry of a record in the purge queue, and notes a hint. */
     @Override
     public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
-        if (isOwned && policy.isNoted()) {
+        if (isOwned && policy.isPurgeEnabled()) {
             queue.move(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
         } else if (!isOwned && after != StoredRecord.NONE) {
             latestHints[slot(key)] = ++hints;

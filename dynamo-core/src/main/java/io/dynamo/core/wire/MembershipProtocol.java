@@ -19,7 +19,7 @@ public final class MembershipProtocol {
      *
      * @param cluster the name of the sender's cluster, with its id
      * @param directory the identity of the sender's data directory
-     * @param session the sender's incarnation
+     * @param incarnationId the sender's incarnation
      * @param settings the settings that must be equal on all nodes; empty if the sender has a link to the receiver
      * @param number the number of the heartbeat in this incarnation, so that late answers to earlier heartbeats can be
      *     recognized
@@ -37,7 +37,7 @@ public final class MembershipProtocol {
             String cluster,
             int protocol,
             byte[] directory,
-            long session,
+            long incarnationId,
             List<Setting> settings,
             long number,
             DirectoryState state,
@@ -122,7 +122,7 @@ public final class MembershipProtocol {
     /**
      * Answers a handshake with a verdict and the responder's own handshake.
      *
-     * @param answered the session in the handshake that this answers; other incarnations ignore it
+     * @param answered the incarnation id in the handshake that this answers; other incarnations ignore it
      * @param number the number of the heartbeat that this answers
      */
     public record HandshakeResponse(Verdict verdict, Handshake handshake, long answered, long number)

@@ -203,7 +203,7 @@ public final class ReplicaProtocol {
             /** The storage of the replica failed. */
             STORAGE_FAILED,
             /** The replica was restarted since the handshake; nothing was applied. */
-            STALE_SESSION,
+            STALE_INCARNATION,
             /** The replica has a different placement of keys; nothing was applied. */
             OTHER_PLACEMENT,
             /** The replica is overloaded; nothing was applied. */

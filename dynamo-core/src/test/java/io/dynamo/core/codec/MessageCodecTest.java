@@ -442,7 +442,7 @@ class MessageCodecTest {
         for (Message message : samples()) {
             Envelope back = MessageCodec.decode(bytes(message));
             assertThat(back.from()).isEqualTo("a");
-            assertThat(back.session()).isEqualTo(0x0102_0304_0506_0708L);
+            assertThat(back.incarnationId()).isEqualTo(0x0102_0304_0506_0708L);
             assertThat(back.placement()).isEqualTo(0x1112_1314_1516_1718L);
             assertThat(back.heard()).isEqualTo(300);
             assertThat(back.request()).isEqualTo(0x1ff);

@@ -23,7 +23,7 @@ public final class FakePeer implements Peer {
     /** The link seems to work, but the transport refuses messages: the node has just died. */
     boolean isGone;
 
-    int copy;
+    int dataGeneration;
     public Handshake.Background background = Handshake.Background.NONE;
     private final String id;
     private final boolean isSelf;
@@ -94,8 +94,8 @@ public final class FakePeer implements Peer {
     }
 
     @Override
-    public int copy() {
-        return copy;
+    public int dataGeneration() {
+        return dataGeneration;
     }
 
     @Override

@@ -78,7 +78,7 @@ class QuorumRequestTest {
     void acknowledgement_ofALostCopy_doesNotCount() {
         CompletableFuture<CoordinatedWrite> result = put(new WritePlan(3, 0, 0, SECOND, false));
         acknowledge(b);
-        b.copy++;
+        b.dataGeneration++;
 
         acknowledge(c);
 
@@ -90,7 +90,7 @@ class QuorumRequestTest {
     @Test
     void lateAcknowledgement_ofALostCopy_doesNotCount() {
         CompletableFuture<CoordinatedWrite> result = put();
-        b.copy++;
+        b.dataGeneration++;
 
         acknowledge(b);
 

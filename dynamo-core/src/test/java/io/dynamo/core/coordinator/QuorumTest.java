@@ -68,7 +68,7 @@ class QuorumTest {
     void write_replicaLosesItsData_noLongerCounts() {
         Quorum quorum = quorum(Kind.WRITE, 1, 0);
         answer(quorum, a, Status.ACKNOWLEDGED);
-        a.copy++;
+        a.dataGeneration++;
 
         assertUnmet(quorum, "lost its data");
     }

@@ -189,7 +189,7 @@ class SloppyQuorumTest {
         put(plan(1, 0));
         assertThat(hintFor(d)).containsExactly("b");
         acknowledge(d);
-        d.copy++;
+        d.dataGeneration++;
         acknowledge(c);
         runtime.advance(SECOND);
         assertThat(missedWrites()).isEqualTo(1);

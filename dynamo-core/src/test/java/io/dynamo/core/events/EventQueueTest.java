@@ -26,12 +26,12 @@ class EventQueueTest {
             EventSink sink = new EventSink("a", runtime);
             List<NodeEvent> told = new CopyOnWriteArrayList<>();
             CountDownLatch begun = new CountDownLatch(1);
-            CountDownLatch goOn = new CountDownLatch(1);
+            CountDownLatch resume = new CountDownLatch(1);
             CountDownLatch last = new CountDownLatch(1);
             sink.listen(event -> {
                 told.add(event);
                 begun.countDown();
-                await(goOn);
+                await(resume);
                 if (event instanceof RecoveryChanged changed && changed.partitionsLeft() == -1) {
                     last.countDown();
                 }
@@ -43,7 +43,7 @@ class EventQueueTest {
                 emit(sink, i);
             }
             assertThat(told).as("the listener still has its first event").hasSize(1);
-            goOn.countDown();
+            resume.countDown();
             // Emit until an event is accepted: the listener's thread decides when there is room again.
             while (!last.await(1, TimeUnit.MILLISECONDS)) {
                 emit(sink, -1);

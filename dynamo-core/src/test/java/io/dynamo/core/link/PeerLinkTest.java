@@ -33,12 +33,12 @@ class PeerLinkTest {
             "b",
             new Address("test", 1));
 
-    private static Handshake heartbeat(long session, long second) {
+    private static Handshake heartbeat(long incarnationId, long second) {
         return new Handshake(
                 "dynamo",
                 Handshake.PROTOCOL,
                 new byte[16],
-                session,
+                incarnationId,
                 List.of(),
                 second + 1,
                 Handshake.DirectoryState.started(0),

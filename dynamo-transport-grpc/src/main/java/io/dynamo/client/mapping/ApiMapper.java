@@ -3,7 +3,6 @@ package io.dynamo.client.mapping;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
-import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;

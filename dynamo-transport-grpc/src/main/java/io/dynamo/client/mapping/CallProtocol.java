@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 public final class CallProtocol {
 
     /** The stream. gRPC limits the size of its messages, so their frames need no limit of their own. */
-    public static final MethodDescriptor<FrameBatch, FrameBatch> EXCHANGE = CallsGrpc.getExchangeMethod().toBuilder(
+    public static final MethodDescriptor<FrameBatch, FrameBatch> MULTIPLEX = CallsGrpc.getMultiplexMethod().toBuilder(
                     new FrameBatchMarshaller(Integer.MAX_VALUE), new FrameBatchMarshaller(Integer.MAX_VALUE))
             .build();
 

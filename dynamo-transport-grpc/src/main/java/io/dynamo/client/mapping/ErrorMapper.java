@@ -7,7 +7,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.LimitExceededException;
-import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;

@@ -2,7 +2,6 @@ package io.dynamo.client.mapping;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Expiry;
-import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Builder;
 import io.dynamo.api.RequestOptions.Verb;
@@ -12,8 +11,6 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +63,7 @@ public final class OptionMapper {
     }
 
     public static Builder options(Verb verb, ReadOptions read) {
-Builder options = new Builder(verb);
+        Builder options = new Builder(verb);
         if (read.hasR()) {
             options.r(read.getR());
         }
@@ -77,18 +74,18 @@ Builder options = new Builder(verb);
             options.askAll();
         }
         if (!read.getSession().isEmpty()) {
-            options.session(
-                    io.dynamo.api.Context.ofBytes(read.getSession().toByteArray()));
+            options.session(io.dynamo.api.Context.ofBytes(read.getSession().toByteArray()));
         }
         return common(options, read.hasTimeoutMillis() ? read.getTimeoutMillis() : null, read.getTrace());
     }
 
     public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id name) {
-Builder options = new Builder(verb);
-return fill(name.repeated() ? options.retryOf(name.id()) : options.writeId(name.id()), write).build();
-}
+        Builder options = new Builder(verb);
+        return fill(name.repeated() ? options.retryOf(name.id()) : options.writeId(name.id()), write)
+                .build();
+    }
 
-public static Builder fill(Builder options, WriteOptions write) {
+    public static Builder fill(Builder options, WriteOptions write) {
         if (write.hasW()) {
             options.w(write.getW());
         }
@@ -110,7 +107,11 @@ public static Builder fill(Builder options, WriteOptions write) {
         }
         if (write.hasExpiresAtMillis()) {
             long at = write.getExpiresAtMillis();
-            if (at == 0) { options.neverExpires(); } else { options.expiresAt(Instant.ofEpochMilli(at)); }
+            if (at == 0) {
+                options.neverExpires();
+            } else {
+                options.expiresAt(Instant.ofEpochMilli(at));
+            }
         }
 
         return common(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * grows with fast ones while others wait. Connections take turns, and each begins its call with the most time left: a
  * queue that served the oldest first would serve every call too late. A call that gets no turn is refused only when
  * its time to wait is over, because a client that is refused at once sends its next call at once. Connections
- * that lose most of their calls are paused by {@link Floods}.
+ * that lose most of their calls are paused by {@link FloodControl}.
  *
  * <p>Thread: any. Calls are begun and refused outside the lock.
  */
@@ -62,7 +62,7 @@ final class Admission {
     private final LongSupplier clock;
     private final Executor timer;
     private final long waitingBytesMax;
-    private final Floods floods;
+    private final FloodControl floodControl;
     private final NavigableSet<Waiting> waiting = new TreeSet<>(BY_END);
     // The same calls by connection, in the order of the next turns.
     private final Map<Object, NavigableSet<Waiting>> turns = new LinkedHashMap<>();
@@ -80,8 +80,8 @@ final class Admission {
      * @param clock the current time in nanoseconds
      * @param timer runs a task a few milliseconds later
      */
-    Admission(LongSupplier clock, Executor timer, long waitingBytesMax, Floods floods) {
-        this.floods = floods;
+    Admission(LongSupplier clock, Executor timer, long waitingBytesMax, FloodControl floodControl) {
+        this.floodControl = floodControl;
         this.timer = timer;
         this.clock = clock;
         this.waitingBytesMax = waitingBytesMax;
@@ -110,7 +110,7 @@ final class Admission {
     private void tick() {
         synchronized (this) {
             isTimerSet = false;
-            floods.tick(nextInTurn() != null, clock.getAsLong());
+            floodControl.tick(nextInTurn() != null, clock.getAsLong());
         }
         for (Call call = pollOverdue(); call != null; call = pollOverdue()) {
             call.refuse();
@@ -119,7 +119,7 @@ final class Admission {
     }
 
     private synchronized void setTimer() {
-        if (!isTimerSet && (!waiting.isEmpty() || floods.isAnyPaused())) {
+        if (!isTimerSet && (!waiting.isEmpty() || floodControl.isAnyPaused())) {
             isTimerSet = true;
             timer.execute(this::tick);
         }
@@ -173,9 +173,9 @@ final class Admission {
         }
         Call call = remove(own.last());
         if (call.isCancelled()) {
-            floods.lost(call.connection(), clock.getAsLong());
+            floodControl.lost(call.connection(), clock.getAsLong());
         } else {
-            floods.served(call.connection());
+            floodControl.served(call.connection());
         }
         if (turns.remove(call.connection()) != null) {
             turns.put(call.connection(), own);
@@ -202,7 +202,7 @@ final class Admission {
     }
 
     private Call lose(Waiting gone) {
-        floods.lost(gone.call.connection(), clock.getAsLong());
+        floodControl.lost(gone.call.connection(), clock.getAsLong());
         return remove(gone);
     }
 

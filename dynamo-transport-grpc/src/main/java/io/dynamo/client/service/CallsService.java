@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
  * Serves the stream of one {@code DynamoClient} (ADR 0055). Each call in it goes the way of a unary call: through the check
  * of rights to the service {@code KeyValue}. The stream reaches nothing else.
  *
- * <p>It reads on only while the client takes its replies, and while {@link Floods} has not paused it.
+ * <p>It reads on only while the client takes its replies, and while {@link FloodControl} has not paused it.
  *
  * <p>Thread: event loops.
  */
@@ -88,19 +88,19 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     /** Returns the service; {@code loop} sends the replies. */
     public static ServerServiceDefinition of(KeyValueGrpc.AsyncService keyValue, Guard guard, Executor loop) {
         ServiceDescriptor service = ServiceDescriptor.newBuilder(CallsGrpc.SERVICE_NAME)
-                .addMethod(CallProtocol.EXCHANGE)
+                .addMethod(CallProtocol.MULTIPLEX)
                 .setSchemaDescriptor(CallsGrpc.getServiceDescriptor().getSchemaDescriptor())
                 .build();
         return ServerServiceDefinition.builder(service)
                 .addMethod(
-                        CallProtocol.EXCHANGE,
+                        CallProtocol.MULTIPLEX,
                         (stream, headers) -> new CallsService(stream, headers, keyValue, guard, loop).accept())
                 .build();
     }
 
     private CallsService accept() {
         try {
-            guard.check(connection, CallProtocol.EXCHANGE.getFullMethodName(), Call.getDefaultInstance());
+            guard.check(connection, CallProtocol.MULTIPLEX.getFullMethodName(), Call.getDefaultInstance());
         } catch (SecurityException | IllegalStateException e) {
             end(ErrorMapper.ofRead(e));
             return this;

@@ -28,7 +28,6 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +72,8 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             // Without a mode, so that a read defines no store.
             ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
-            RequestOptions options = OptionMapper.options(Verb.GET, request.getOptions()).build();
+            RequestOptions options =
+                    OptionMapper.options(Verb.GET, request.getOptions()).build();
             return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
                     .thenApplyAsync(this::merged, rendering);
         });

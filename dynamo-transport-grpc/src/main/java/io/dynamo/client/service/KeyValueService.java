@@ -2,7 +2,6 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteResult;
@@ -30,8 +29,6 @@ import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.spi.ClientService;
 import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -67,7 +64,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
-            RequestOptions options = OptionMapper.options(Verb.GET, request.getOptions()).build();
+            RequestOptions options =
+                    OptionMapper.options(Verb.GET, request.getOptions()).build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
             if (request.getComplete()) {
                 return store.getComplete(request.getKey(), leftNanos)
@@ -86,7 +84,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             ClientService node = services.node(request.getCluster());
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
-            RequestOptions options = OptionMapper.options(Verb.KEYS, request.getOptions()).build();
+            RequestOptions options =
+                    OptionMapper.options(Verb.KEYS, request.getOptions()).build();
             return store.keys(
                             request.getPage().toByteArray(),
                             options,
@@ -163,8 +162,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             Seen seen,
             WriteOptions given,
             RequestOptions.Id name) {
-        RequestOptions options =
-                OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name);
+        RequestOptions options = OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name);
         Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
         Write write = new Write(
                 content.value,

@@ -47,7 +47,7 @@ public final class RemoteServices {
                 System::nanoTime,
                 later,
                 Runtime.getRuntime().maxMemory() / HEAP_PARTS,
-                new Floods((connection, isPaused) -> {
+                new FloodControl((connection, isPaused) -> {
                     if (connection instanceof CallsService stream) {
                         stream.setPaused(isPaused);
                     } else {

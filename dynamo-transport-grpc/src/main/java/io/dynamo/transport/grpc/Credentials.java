@@ -121,7 +121,7 @@ final class Credentials {
         callers.once(
                 Level.WARN,
                 "certificates",
-                "refused the certificate of " + FrameStreamService.shown(subject) + ": "
-                        + FrameStreamService.shown(why, REASON_CHARS_MAX));
+                "refused the certificate of " + FrameStreamService.sanitize(subject) + ": "
+                        + FrameStreamService.sanitize(why, REASON_CHARS_MAX));
     }
 }

@@ -30,7 +30,7 @@ final class Dialer {
 
     /**
      * The maximum number of bytes that gRPC may buffer for a stream. Above it, frames wait in the bounded queue of
-     * {@link Peer}.
+     * {@link Destination}.
      */
     private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
 

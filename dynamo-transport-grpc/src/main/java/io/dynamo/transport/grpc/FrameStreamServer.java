@@ -63,7 +63,7 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
     }
 
     private void refuse(ServerCall<FrameBatch, Accepted> call, String node, String refusal) {
-        String text = "node " + identity.node() + " refuses node " + FrameStreamService.shown(node) + ": " + refusal;
+        String text = "node " + identity.node() + " refuses node " + FrameStreamService.sanitize(node) + ": " + refusal;
         String host = hostOf(call);
         log.once(Level.WARN, host, text + " (" + host + ")");
         call.close(Status.FAILED_PRECONDITION.withDescription(text), new Metadata());
@@ -95,7 +95,7 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
                 log.once(
                         Level.WARN,
                         hostOf(call),
-                        "node " + identity.node() + " closes the stream of node " + FrameStreamService.shown(node)
+                        "node " + identity.node() + " closes the stream of node " + FrameStreamService.sanitize(node)
                                 + ": " + batch.problem());
                 call.close(Status.INVALID_ARGUMENT.withDescription(batch.problem()), new Metadata());
             }

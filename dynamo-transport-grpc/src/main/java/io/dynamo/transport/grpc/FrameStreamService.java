@@ -64,11 +64,11 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
             return "it did not send its cluster, node id and protocol";
         }
         if (!version.equals(Integer.toString(PROTOCOL))) {
-            return "it speaks transport protocol " + shown(version) + ", node " + own.node() + " speaks " + PROTOCOL
+            return "it speaks transport protocol " + sanitize(version) + ", node " + own.node() + " speaks " + PROTOCOL
                     + ": update the older node";
         }
         if (!cluster.equals(own.cluster())) {
-            return "it belongs to cluster \"" + shown(cluster) + "\", node " + own.node() + " to cluster \""
+            return "it belongs to cluster \"" + sanitize(cluster) + "\", node " + own.node() + " to cluster \""
                     + own.cluster() + "\"";
         }
         return null;
@@ -81,11 +81,11 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
     }
 
     /** Shortens a text of an unknown sender and replaces its invisible characters, so that it is safe for logging. */
-    static String shown(String text) {
-        return shown(text, SHOWN_CHARS_MAX);
+    static String sanitize(String text) {
+        return sanitize(text, SHOWN_CHARS_MAX);
     }
 
-    static String shown(String text, int charsMax) {
+    static String sanitize(String text, int charsMax) {
         String start = text.length() <= charsMax ? text : text.substring(0, charsMax) + "…";
         return INVISIBLE.matcher(start).replaceAll("?");
     }

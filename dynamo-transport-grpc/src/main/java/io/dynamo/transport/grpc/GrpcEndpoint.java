@@ -38,7 +38,7 @@ final class GrpcEndpoint {
     private static final Logger CONNECTIONS =
             Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
 
-    /** Logs each attempt to reach a host whose name is unknown, with a stack trace. {@link Peer} logs the first one. */
+    /** Logs each attempt to reach a host whose name is unknown, with a stack trace. {@link Destination} logs the first one. */
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
@@ -83,7 +83,7 @@ final class GrpcEndpoint {
     private final Dialer dialer;
     private final SeedNames seedNames;
     private final Server server;
-    private final ConcurrentHashMap<Address, Peer> peers = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Address, Destination> peers = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     GrpcEndpoint(GrpcSettings settings, Identity identity, int protocol, Receiver receiver) {
@@ -139,12 +139,13 @@ final class GrpcEndpoint {
                 KeyValueGrpc.SERVICE_NAME, clients.isServing() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
-    Peer peer(Address to) {
-        Peer known = peers.get(to);
+    Destination peer(Address to) {
+        Destination known = peers.get(to);
         if (known != null) {
             return known;
         }
-        Peer peer = peers.computeIfAbsent(to, address -> new Peer(address, loops, dialer, frameStreamService, log));
+        Destination peer =
+                peers.computeIfAbsent(to, address -> new Destination(address, loops, dialer, frameStreamService, log));
         if (closed) {
             peer.close();
         }
@@ -153,12 +154,12 @@ final class GrpcEndpoint {
 
     /** Returns why there is no connection to an address; empty if there is one, or nothing is known. */
     String problem(Address to) {
-        Peer known = peers.get(to);
+        Destination known = peers.get(to);
         return known == null ? "" : known.problem();
     }
 
     boolean isRefusedBy(Address to) {
-        Peer known = peers.get(to);
+        Destination known = peers.get(to);
         return known != null && known.isRefused();
     }
 
@@ -166,7 +167,7 @@ final class GrpcEndpoint {
     void close() {
         closed = true;
         frames.close();
-        peers.values().forEach(Peer::close);
+        peers.values().forEach(Destination::close);
         slow.shutdownNow();
         // On a separate thread, because gRPC waits here for its event loops, and the caller may be running on one.
         Thread closing = new DefaultThreadFactory("dynamo-grpc-" + identity.node() + "-close", true).newThread(() -> {

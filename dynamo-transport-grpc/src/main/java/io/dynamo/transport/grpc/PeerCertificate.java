@@ -32,7 +32,7 @@ final class PeerCertificate {
             List<String> names = names(session);
             return names.contains(node)
                     ? null
-                    : "its certificate names " + FrameStreamService.shown(names.toString(), NAMES_CHARS_MAX)
+                    : "its certificate names " + FrameStreamService.sanitize(names.toString(), NAMES_CHARS_MAX)
                             + " and not the node; add a DNS name equal to the node id";
         } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
             return "its certificate cannot be read: " + e.getMessage();

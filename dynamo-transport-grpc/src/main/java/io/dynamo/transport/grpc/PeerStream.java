@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PeerStream extends ClientCall.Listener<Accepted> {
 
-    private final Peer peer;
+    private final Destination peer;
     private final EventLoop loop;
     private final Dialer dialer;
     private final ManagedChannel channel;
@@ -26,7 +26,7 @@ final class PeerStream extends ClientCall.Listener<Accepted> {
     private boolean isAccepted;
     private String node = "";
 
-    PeerStream(Peer peer, Address to, EventLoop loop, Dialer dialer, FrameStreamService frameStreamService) {
+    PeerStream(Destination peer, Address to, EventLoop loop, Dialer dialer, FrameStreamService frameStreamService) {
         this.peer = peer;
         this.loop = loop;
         this.dialer = dialer;

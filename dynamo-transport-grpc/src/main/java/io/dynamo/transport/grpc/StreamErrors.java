@@ -26,7 +26,7 @@ final class StreamErrors {
             }
         }
         // The peer chooses a part of it.
-        return FrameStreamService.shown(text.toString(), CHARS_MAX);
+        return FrameStreamService.sanitize(text.toString(), CHARS_MAX);
     }
 
     /** Returns whether the peer is merely unreachable. Any other failure needs an operator's attention. */

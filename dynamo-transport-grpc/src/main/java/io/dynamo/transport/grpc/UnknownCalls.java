@@ -14,7 +14,7 @@ final class UnknownCalls extends HandlerRegistry {
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
         Status refusal = Status.UNIMPLEMENTED.withDescription("this node runs version " + Library.VERSION
-                + " and does not offer " + FrameStreamService.shown(name)
+                + " and does not offer " + FrameStreamService.sanitize(name)
                 + ": update the node, unless transport.grpc.clients is false");
         // Any descriptor will do, as no message is read or written.
         return ServerMethodDefinition.create(PipeGrpc.getFramesMethod(), (call, headers) -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.api.LimitExceededException;
-import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.QuorumException;

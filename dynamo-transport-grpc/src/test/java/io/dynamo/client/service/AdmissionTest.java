@@ -28,7 +28,7 @@ class AdmissionTest {
     private final Set<Object> paused = new HashSet<>();
     private long now;
     private final Admission admission =
-            new Admission(() -> now * MILLI, timers::add, BYTES_MAX, new Floods(this::setPaused));
+            new Admission(() -> now * MILLI, timers::add, BYTES_MAX, new FloodControl(this::setPaused));
 
     @Test
     void offer_noTimeLeft_isRefusedThoughThereIsRoom() {
@@ -127,13 +127,13 @@ class AdmissionTest {
     @Test
     void pausedConnection_nodeStaysBusy_resumesAtItsTurn() {
         fill();
-        offer("patient", 2 * Floods.TURN_NANOS / MILLI, 1);
-        for (int i = 0; i < Floods.LOSSES_MAX; i++) {
+        offer("patient", 2 * FloodControl.TURN_NANOS / MILLI, 1);
+        for (int i = 0; i < FloodControl.LOSSES_MAX; i++) {
             offer("flood", 1, 1);
         }
         now = 1;
         runTimers();
-        now = Floods.TURN_NANOS / MILLI;
+        now = FloodControl.TURN_NANOS / MILLI;
         runTimers();
         assertThat(paused).containsExactly("flood");
 
@@ -149,7 +149,7 @@ class AdmissionTest {
             serve(2_000, 3_000, 1);
             assertThat(paused).isEmpty();
         }
-        assertThat(refused).hasSizeGreaterThan(24 * Floods.LOSSES_MAX);
+        assertThat(refused).hasSizeGreaterThan(24 * FloodControl.LOSSES_MAX);
     }
 
     @Test

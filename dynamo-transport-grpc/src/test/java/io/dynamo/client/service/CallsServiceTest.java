@@ -114,7 +114,7 @@ class CallsServiceTest {
         };
         var handler = (ServerCallHandler<FrameBatch, FrameBatch>)
                 CallsService.of(keyValue, (connection, method, request) -> request, loop::add)
-                        .getMethod(CallProtocol.EXCHANGE.getFullMethodName())
+                        .getMethod(CallProtocol.MULTIPLEX.getFullMethodName())
                         .getServerCallHandler();
         CallsService opened = (CallsService) handler.startCall(new Stream(), new Metadata());
         opened.onReady();
@@ -152,7 +152,7 @@ class CallsServiceTest {
 
         @Override
         public MethodDescriptor<FrameBatch, FrameBatch> getMethodDescriptor() {
-            return CallProtocol.EXCHANGE;
+            return CallProtocol.MULTIPLEX;
         }
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.sun.management.ThreadMXBean;
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
-import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
@@ -172,7 +171,10 @@ public enum Decoder {
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         try {
             switch (in.read()) {
-                case 0 -> OptionMapper.options(RequestOptions.Verb.GET, GetRequest.parser().parseFrom(in).getOptions());
+                case 0 ->
+                    OptionMapper.options(
+                            RequestOptions.Verb.GET,
+                            GetRequest.parser().parseFrom(in).getOptions());
                 case 1 -> MembershipMapper.change(ChangeRequest.parser().parseFrom(in));
                 default -> {
                     PutRequest put = PutRequest.parser().parseFrom(in);

@@ -156,7 +156,7 @@ class OverloadIT {
     private static StreamObserver<FrameBatch> stream(
             ManagedChannel client, BlockingQueue<byte[]> replies, CompletableFuture<Throwable> ended) {
         return ClientCalls.asyncBidiStreamingCall(
-                client.newCall(CallProtocol.EXCHANGE, CallOptions.DEFAULT), new StreamObserver<>() {
+                client.newCall(CallProtocol.MULTIPLEX, CallOptions.DEFAULT), new StreamObserver<>() {
                     @Override
                     public void onNext(FrameBatch batch) {
                         replies.addAll(batch.frames());

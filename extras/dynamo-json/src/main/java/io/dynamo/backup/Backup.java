@@ -257,7 +257,7 @@ public final class Backup {
                     if (mayDegrade && replicas > 1 && e instanceof QuorumException) {
                         excused++;
                         completeBefore = Optional.empty();
-                    } else if (!Pace.mayPass(e)) {
+                    } else if (!Pace.isRetryable(e)) {
                         throw e;
                     } else if (!await("the cluster: " + e.getMessage())) {
                         throw failed(String.valueOf(e.getMessage()), e);

@@ -45,7 +45,7 @@ final class Pace {
         return patience;
     }
 
-    static boolean mayPass(DynamoException failure) {
+    static boolean isRetryable(DynamoException failure) {
         return failure instanceof QuorumException
                 || failure instanceof UnavailableException
                 || failure instanceof OverloadedException;

@@ -401,7 +401,7 @@ public final class Restore {
                             continue;
                         }
                         stopped = stopped("at " + attempt.getKey(), cause);
-                        if (!(cause instanceof DynamoException failure && Pace.mayPass(failure))) {
+                        if (!(cause instanceof DynamoException failure && Pace.isRetryable(failure))) {
                             throw stopped;
                         }
                         Objects.requireNonNull(batch.get(attempt.getKey())).failed(failure);

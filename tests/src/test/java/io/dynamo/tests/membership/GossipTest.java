@@ -342,7 +342,7 @@ class GossipTest {
             byte[] damaged = strange.clone();
             damaged[damaged.length - 1] ^= 1;
             sendTable(cluster, "c", "b", damaged);
-            // The sender does not know b's session, which only linked members know.
+            // The sender does not know b's incarnation id, which only linked members know.
             Envelope forged = new Envelope("c", new DirectoryTableMessage(strange, true));
             cluster.network.repeat(new Sent("c", "b", forged));
             cluster.time.run(Duration.ofMillis(10));

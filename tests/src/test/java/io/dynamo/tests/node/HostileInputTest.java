@@ -138,7 +138,7 @@ class HostileInputTest {
         var receiver = cluster.core("a").membership();
         Wire.Envelope addressed = frame.toBuilder()
                 .setFrom(from)
-                .setSession(receiver.session())
+                .setIncarnationId(receiver.incarnationId())
                 .setPlacement(receiver.placement())
                 .setHeard(1)
                 .build();

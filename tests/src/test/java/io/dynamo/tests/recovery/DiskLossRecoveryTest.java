@@ -182,7 +182,7 @@ class DiskLossRecoveryTest {
                             .verdict()
                             .reason()
                             .contains("may still be in use"));
-            cluster.goOn("b");
+            cluster.resume("b");
             cluster.time.run(Duration.ofSeconds(2));
             assertThat(cluster.node("a").health().missing()).contains("b");
             letIn(cluster, "a");

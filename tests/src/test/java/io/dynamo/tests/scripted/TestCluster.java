@@ -180,8 +180,8 @@ public final class TestCluster implements AutoCloseable {
         running.get(id).runtime().standStill();
     }
 
-    public void goOn(String id) {
-        running.get(id).runtime().goOn();
+    public void resume(String id) {
+        running.get(id).runtime().resume();
     }
 
     /** Stops a node cleanly. */

@@ -42,7 +42,7 @@ public final class TestRuntime implements NodeRuntime {
         isStill = true;
     }
 
-    void goOn() {
+    void resume() {
         isStill = false;
         late.forEach(Runnable::run);
         late.clear();

@@ -90,8 +90,8 @@ class RollingRestartTest {
         assertThat(cluster.runUntil(() -> isReady(cluster.node("c")), LIMIT)).isTrue();
 
         assertThat(List.of("a", "b"))
-                .extracting(id -> ((PeerLink) cluster.core(id).membership().peer("c")).session())
-                .containsOnly(cluster.core("c").membership().session());
+                .extracting(id -> ((PeerLink) cluster.core(id).membership().peer("c")).incarnationId())
+                .containsOnly(cluster.core("c").membership().incarnationId());
     }
 
     private static boolean isReady(DynamoNode node) {

@@ -117,7 +117,8 @@ final class Transcript {
     /** Makes a member send a message that it would not send by itself. */
     void forge(String from, String to, Message message) {
         Envelope last = Objects.requireNonNull(heard.get(to));
-        Envelope forged = new Envelope(from, last.session(), last.placement(), last.heard(), 1, 1_000_000, message);
+        Envelope forged =
+                new Envelope(from, last.incarnationId(), last.placement(), last.heard(), 1, 1_000_000, message);
         Objects.requireNonNull(cluster.machine(from).run)
                 .transport
                 .send(cluster.machine(to).member.address(), new MessageFrame(forged));
@@ -255,7 +256,7 @@ final class Transcript {
     private void hear(int from, int to, Envelope envelope) {
         Message message = envelope.message();
         String route = route(from, to);
-        if (envelope.session() != 0) {
+        if (envelope.incarnationId() != 0) {
             heard.put(id(to), envelope);
         }
         isLost = lost.test(route, message) || cluster.network().isCut(from, to);

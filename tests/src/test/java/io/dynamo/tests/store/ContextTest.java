@@ -227,7 +227,7 @@ class ContextTest {
                             .toBytes());
             for (String node : List.of("a", "b", "c")) {
                 String session = HexFormat.of()
-                        .toHexDigits(cluster.core(node).membership().session());
+                        .toHexDigits(cluster.core(node).membership().incarnationId());
                 // Without the last digit, as the lowest bit is always set.
                 assertThat(token).doesNotContain(session.substring(4, 15));
             }

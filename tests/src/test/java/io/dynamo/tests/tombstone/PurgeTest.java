@@ -447,7 +447,7 @@ class PurgeTest {
                 new PurgeRequest.Item(name, Digest.of(placed.bytes(), cluster.held(to, key)), CausalContext.EMPTY);
         PurgeRequest order = new PurgeRequest(Step.COMMIT, placed.partition(), epoch, "notes", List.of(item));
         Envelope forged =
-                new Envelope(from, known.session(), known.placement(), known.heard(), 9_999, 1_000_000, order);
+                new Envelope(from, known.incarnationId(), known.placement(), known.heard(), 9_999, 1_000_000, order);
         cluster.network.repeat(new TestNetwork.Sent(from, to, forged));
         cluster.time.run(Duration.ofSeconds(1));
     }

@@ -54,18 +54,18 @@ final class CartInput {
         });
         JsonNode sku = json.path("sku");
         if (!sku.isTextual()) {
-            throw Problem.badInput("sku", shown(sku), "text of 1 to " + SKU_BYTES_MAX + " bytes as UTF-8");
+            throw Problem.badInput("sku", format(sku), "text of 1 to " + SKU_BYTES_MAX + " bytes as UTF-8");
         }
         JsonNode quantity = json.path("quantity");
         if (!quantity.isIntegralNumber()
                 || !quantity.canConvertToInt()
                 || quantity.intValue() < 1
                 || quantity.intValue() > QUANTITY_MAX) {
-            throw Problem.badInput("quantity", shown(quantity), "a whole number from 1 to " + QUANTITY_MAX);
+            throw Problem.badInput("quantity", format(quantity), "a whole number from 1 to " + QUANTITY_MAX);
         }
         JsonNode context = json.path("context");
         if (!context.isTextual() && !context.isMissingNode() && !context.isNull()) {
-            throw Problem.badInput("context", shown(context), "the context of an earlier response, as text");
+            throw Problem.badInput("context", format(context), "the context of an earlier response, as text");
         }
         return new Add(sku(sku.textValue()), quantity.intValue(), context(cartId, context.textValue()));
     }
@@ -96,12 +96,12 @@ final class CartInput {
             throw Problem.badInput("body", String.valueOf(e.getMessage()), "JSON text in UTF-8");
         }
         if (!json.isObject()) {
-            throw Problem.badInput("body", shown(json), "a JSON object like {\"sku\":\"laptop\",\"quantity\":1}");
+            throw Problem.badInput("body", format(json), "a JSON object like {\"sku\":\"laptop\",\"quantity\":1}");
         }
         return json;
     }
 
-    private static String shown(JsonNode node) {
+    private static String format(JsonNode node) {
         return node.isMissingNode() ? "(nothing)" : node.toString();
     }
 

@@ -143,7 +143,8 @@ class CartsTest {
 
     private void note(String name, Object[] arguments) {
         Option[] options = (Option[]) arguments[arguments.length - 1];
-        Duration timeout = RequestOptions.of(RequestOptions.Verb.GET, options[0]).timeout();
+        Duration timeout =
+                RequestOptions.of(RequestOptions.Verb.GET, options[0]).timeout();
         calls.add(name + " " + timeout.toMillis());
         nanos += STEP.toNanos();
     }

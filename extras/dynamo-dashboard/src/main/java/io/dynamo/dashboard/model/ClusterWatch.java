@@ -93,7 +93,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Returns the current N, R and W, or the last known ones while no node runs. */
     public Config config() {
-        return last.or(this::layout).map(layout -> shown(layout.members())).orElse(new Config(0, 0, 0));
+        return last.or(this::layout).map(layout -> toView(layout.members())).orElse(new Config(0, 0, 0));
     }
 
     /** Returns the current layout, or the last known one while no node runs; empty if no node ever ran. */
@@ -213,7 +213,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /** A cluster with fewer nodes than N has a replica on each. */
-    private Config shown(Membership now) {
+    private Config toView(Membership now) {
         StoreQuorum quorum = now.quorum(store);
         int n = Math.min(quorum.n(), now.members().size());
         return new Config(n, Math.min(quorum.r(), n), Math.min(quorum.w(), n));

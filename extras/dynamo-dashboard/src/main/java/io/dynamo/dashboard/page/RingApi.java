@@ -27,7 +27,7 @@ public final class RingApi {
      * @param owners the owner of each partition
      * @param next the owner of each partition after the current membership change
      */
-    private record Ring(int partitions, List<String> nodes, List<String> owners, List<String> next) {}
+    private record RingView(int partitions, List<String> nodes, List<String> owners, List<String> next) {}
 
     /**
      * A key on the ring.
@@ -63,7 +63,7 @@ public final class RingApi {
         Placement placement = layout.placement();
         List<String> owners = NodeIds.shown(placement.owners());
         List<String> next = after(owners, layout.members().moves());
-        return new Ring(placement.partitions(), NodeIds.shown(placement.members()), owners, next);
+        return new RingView(placement.partitions(), NodeIds.shown(placement.members()), owners, next);
     }
 
     /** {@code GET /api/ring/key/{key}}. */

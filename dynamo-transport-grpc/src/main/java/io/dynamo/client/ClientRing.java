@@ -15,18 +15,18 @@ import java.util.Objects;
  *
  * @param digest identifies the placement
  */
-record Ring(long digest, List<String> ids, List<Address> members, List<List<Address>> partitions) {
+record ClientRing(long digest, List<String> ids, List<Address> members, List<List<Address>> partitions) {
 
-    static Ring of(RingResponse response) {
+    static ClientRing of(RingResponse response) {
         List<Address> members =
-                response.getMembersList().stream().map(Ring::address).toList();
+                response.getMembersList().stream().map(ClientRing::address).toList();
         List<List<Address>> partitions = response.getPartitionsList().stream()
                 .map(list -> list.getMemberList().stream().map(members::get).toList())
                 .toList();
         if (members.isEmpty() || partitions.isEmpty()) {
             throw new IllegalArgumentException("a ring without members or partitions");
         }
-        return new Ring(
+        return new ClientRing(
                 response.getDigest(),
                 response.getMembersList().stream().map(Member::getId).toList(),
                 members,

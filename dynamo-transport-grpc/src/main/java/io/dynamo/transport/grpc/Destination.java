@@ -20,7 +20,7 @@ import org.slf4j.event.Level;
  *
  * <p>Thread: {@link #offer} is called by many threads. Everything else runs on the event loop of the peer's connection.
  */
-final class Peer {
+final class Destination {
 
     private final Address address;
     private final EventLoops loops;
@@ -43,7 +43,7 @@ final class Peer {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Queued(byte[] bytes, String receiver) {}
 
-    Peer(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
+    Destination(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
         this.address = address;
         this.loops = loops;
         this.loop = loops.next();

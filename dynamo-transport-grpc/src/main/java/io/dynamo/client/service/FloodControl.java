@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
  * <p>A connection floods if it loses many more calls than it gets served. Paused connections resume a few at a time,
  * the oldest first, and soon if no call waits. Thread: under the lock of the {@link Admission}.
  */
-final class Floods {
+final class FloodControl {
 
     static final int LOSSES_MAX = 200;
 
@@ -35,7 +35,7 @@ final class Floods {
     private boolean hasBacklog;
 
     /** {@code setPaused} pauses or resumes a connection, and does not block. */
-    Floods(BiConsumer<Object, Boolean> setPaused) {
+    FloodControl(BiConsumer<Object, Boolean> setPaused) {
         this.setPaused = setPaused;
     }
 
