@@ -33,8 +33,8 @@ class ClientRingTest {
                 String key = random.ints(6, 0, 5)
                         .mapToObj(List.of("{", "}", "ü", "b", "k" + i)::get)
                         .collect(Collectors.joining());
-                int expected = io.dynamo.core.ring.ClientRing.partition(
-                        io.dynamo.core.ring.ClientRing.position(key.getBytes(StandardCharsets.UTF_8)), partitions);
+                int expected = io.dynamo.core.ring.Ring.partition(
+                        io.dynamo.core.ring.Ring.position(key.getBytes(StandardCharsets.UTF_8)), partitions);
                 assertThat(ring.preferenceList(key).get(0).port()).isEqualTo(expected);
             }
         }

@@ -1,14 +1,11 @@
 package io.dynamo.api.inspect;
 
 import io.dynamo.api.DynamoNode;
-import io.dynamo.api.admin.StoreQuorum;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} and {@link
- * #changeByGossip} involve other nodes.
+ * Exposes the state and data of one node, for tools and tests. Only {@link #compareNow} involves other nodes.
  *
  * <p>Thread: any.
  */
@@ -71,24 +68,6 @@ public interface NodeInspector {
      * @throws IllegalArgumentException if there is no such partition
      */
     CompletionStage<Long> compareNow(int partition);
-
-    /**
-     * Keeps this node from starting its regular comparisons of a partition, so that a difference can be examined before it
-     * is repaired. Call it on every owner. It does not affect {@link #compareNow} or a recovery, and ends with a restart.
-     *
-     * @param time how long, from now, at most a day; zero resumes the comparisons
-     * @throws IllegalArgumentException if there is no such partition, or the time is out of range
-     */
-    void postponeComparisons(int partition, Duration time);
-
-    /**
-     * Changes N, R and W as {@link io.dynamo.api.admin.ClusterAdmin#change} does, but announces the result to no other member. They learn
-     * it by gossip (Dynamo §4.8.1), as they do when an announcement is lost. If most of them have not heard of it after four
-     * seconds, they repeat the vote and announce it.
-     *
-     * @return the number of the change, once a majority has agreed; fails as {@link io.dynamo.api.admin.ClusterAdmin#change} does
-     */
-    CompletionStage<Long> changeByGossip(StoreQuorum quorum);
 
     /**
      * The root of a partition's Merkle tree.

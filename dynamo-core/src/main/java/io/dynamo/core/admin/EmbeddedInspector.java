@@ -3,10 +3,6 @@ package io.dynamo.core.admin;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.LocalRecord;
-import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.api.inspect.NodeInspector.Leaf;
-import io.dynamo.api.inspect.NodeInspector.PlacedKey;
-import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.antientropy.PartitionTrees;
 import io.dynamo.core.merkle.Digest;
@@ -37,7 +33,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes the state and data of one node to tools. Thread: any. */
-public final class EmbeddedInspector implements NodeInspector {
+public final class EmbeddedInspector implements StagingInspector {
 
     private static final int LEAVES_MAX = 100;
 

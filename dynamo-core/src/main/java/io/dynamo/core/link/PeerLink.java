@@ -238,13 +238,7 @@ public final class PeerLink implements Peer {
             return false;
         }
         Envelope envelope = new Envelope(
-                sender.id(),
-                receiver.id(),
-                sender.placement(),
-                receiver.heard(),
-                request,
-                timeoutMicros,
-                message);
+                sender.id(), receiver.id(), sender.placement(), receiver.heard(), request, timeoutMicros, message);
         // A handshake goes to any node at the address, so that a wrong one can be reported.
         MessageFrame frame = new MessageFrame(envelope, receiver.id() == 0 ? "" : id);
         Transport transport = sender.transport();

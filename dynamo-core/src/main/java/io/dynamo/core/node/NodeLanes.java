@@ -375,7 +375,8 @@ final class NodeLanes implements Lanes {
      */
     void returned(Peer member) {
         int dataGeneration = member.dataGeneration();
-        boolean hasLostData = dataGeneration != Objects.requireNonNullElse(dataGenerations.put(member.id(), dataGeneration), 0);
+        boolean hasLostData =
+                dataGeneration != Objects.requireNonNullElse(dataGenerations.put(member.id(), dataGeneration), 0);
         (hasLostData ? List.of(links.routing().members()) : List.of(member)).forEach(this::handOffTo);
     }
 

@@ -15,6 +15,7 @@ import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ class InspectorTest {
             cluster.network.heal();
             cluster.restart("a");
             for (String id : List.of("a", "b", "c")) {
-                cluster.node(id).inspect().postponeComparisons(partition, Duration.ofSeconds(40));
+                StagingInspector.of(cluster.node(id)).postponeComparisons(partition, Duration.ofSeconds(40));
             }
 
             cluster.time.run(Duration.ofSeconds(39));

@@ -14,7 +14,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.Inspectable;
-import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.testkit.contract.NullArguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ class NullArgumentsOfANodeTest {
             List<String> wrong = new ArrayList<>();
             wrong.addAll(NullArguments.notRefused(LocalCluster.class, cluster, SAMPLES));
             wrong.addAll(NullArguments.notRefused(DynamoNode.class, node, SAMPLES));
-            wrong.addAll(NullArguments.notRefused(NodeInspector.class, NodeInspector.of(node), SAMPLES));
+            wrong.addAll(NullArguments.notRefused(StagingInspector.class, StagingInspector.of(node), SAMPLES));
             wrong.addAll(NullArguments.notRefused(Inspectable.class, Inspectable.of(node), SAMPLES));
             wrong.addAll(NullArguments.notRefused(Store.class, store, SAMPLES));
             wrong.addAll(NullArguments.notRefused(AsyncStore.class, store.async(), SAMPLES));

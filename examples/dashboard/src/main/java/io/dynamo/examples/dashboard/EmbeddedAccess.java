@@ -11,6 +11,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.examples.dashboard.control.DemoNode;
 import io.dynamo.proto.NodeStatus;
 import java.util.List;
@@ -76,8 +77,8 @@ record EmbeddedAccess(DynamoNode node) implements DemoNode {
     }
 
     @Override
-    public NodeInspector inspect() {
-        return NodeInspector.of(node);
+    public StagingInspector inspect() {
+        return StagingInspector.of(node);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.dynamo.examples.dashboard;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
@@ -68,7 +68,7 @@ final class NodeCalls {
     private final PrintWriter out;
     private final AtomicLong last = new AtomicLong();
     private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
-    private final NodeInspector inspector = proxy(NodeInspector.class);
+    private final StagingInspector inspector = proxy(StagingInspector.class);
     private final ClusterAdmin admin = proxy(ClusterAdmin.class);
 
     NodeCalls(String node, PrintWriter out) {
@@ -84,7 +84,7 @@ final class NodeCalls {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The caller of the proxy gets it.
     private @Nullable Object call(Method method, Object @Nullable [] arguments) {
-        if (method.getReturnType() == NodeInspector.class) {
+        if (method.getReturnType() == StagingInspector.class) {
             return inspector;
         }
         if (method.getReturnType() == ClusterAdmin.class) {

@@ -4,7 +4,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.inspect.EventSubscription;
-import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.examples.dashboard.NodeCalls.Call;
 import io.dynamo.examples.dashboard.NodeCalls.Reply;
@@ -60,7 +60,7 @@ final class NodeMain implements NodeControl {
         this.events =
                 EventSubscription.open(node, event -> send(0, event.getClass().getSimpleName(), event));
         offer(DemoNode.class, new EmbeddedAccess(node));
-        offer(NodeInspector.class, NodeInspector.of(node));
+        offer(StagingInspector.class, StagingInspector.of(node));
         offer(ClusterAdmin.class, node.admin());
         offer(NodeControl.class, this);
     }

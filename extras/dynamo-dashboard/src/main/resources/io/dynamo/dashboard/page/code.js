@@ -38,7 +38,7 @@ function java({ method, path, body }, cluster) {
   }
   if (route === "gossip") {
     const { n, w } = cluster.config;
-    return `NodeInspector.of(cluster.node(${node(body.node)})).changeByGossip(new StoreQuorum("data", ${n}, ${body.r}, ${w}));`;
+    return `io.dynamo.core.admin.StagingInspector.of(cluster.node(${node(body.node)})).changeByGossip(new StoreQuorum("data", ${n}, ${body.r}, ${w})); // for this demo; not in the API`;
   }
   const owner = cluster.primaries(body?.key).find((id) => cluster.isUp(id));
   return route === "merkle/compare" && body?.key && owner ? `NodeInspector.of(cluster.node(${node(owner)})).compareNow(${cluster.partitionOf(body.key)});` : "";

@@ -3,11 +3,11 @@ package io.dynamo.examples.dashboard.control;
 import io.dynamo.api.Context;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.ClusterAdmin;
-import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.api.inspect.NodeInspector.TreeNode;
+import io.dynamo.core.admin.StagingInspector;
 import io.dynamo.dashboard.backend.NodeAccess;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,7 @@ public interface DemoNode extends NodeAccess {
     /** Fills the partition of a key with other keys, skipping existing ones. Returns how many were written. */
     CompletionStage<Integer> fill(String key, int count);
 
-    NodeInspector inspect();
+    StagingInspector inspect();
 
     ClusterAdmin admin();
 
