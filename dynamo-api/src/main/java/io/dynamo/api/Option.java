@@ -1,6 +1,5 @@
 package io.dynamo.api;
 
-import io.dynamo.api.RequestOptions.Builder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -14,11 +13,11 @@ import java.util.function.Consumer;
  */
 public final class Option {
 
-    final Consumer<Builder> setter;
+    final Consumer<RequestOptions.Builder> setter;
 
-    Option(Consumer<Builder> setter) {
+    Option(Consumer<RequestOptions.Builder> setter) {
         // A wrong argument fails where the option is created, not where it is used.
-        setter.accept(new Builder(null));
+        setter.accept(new RequestOptions.Builder(null));
         this.setter = setter;
     }
 
@@ -93,7 +92,7 @@ public final class Option {
 
     /** Keeps the value that a put or an update writes forever, whatever the store or the former value says. */
     public static Option neverExpires() {
-        return new Option(Builder::neverExpires);
+        return new Option(RequestOptions.Builder::neverExpires);
     }
 
     /**
@@ -120,7 +119,7 @@ public final class Option {
      * slow.
      */
     public static Option askAll() {
-        return new Option(Builder::askAll);
+        return new Option(RequestOptions.Builder::askAll);
     }
 
     /**
@@ -170,11 +169,11 @@ public final class Option {
      * {@code limits.record} and {@code limits.siblings-max}, so the wider {@link io.dynamo.api.admin.RestoreLimits} apply instead.
      */
     public static Option restored() {
-        return new Option(Builder::restored);
+        return new Option(RequestOptions.Builder::restored);
     }
 
     /** Records each step of the request; see {@link ReadResult#trace()} and {@link WriteResult#trace()}. */
     public static Option trace() {
-        return new Option(Builder::trace);
+        return new Option(RequestOptions.Builder::trace);
     }
 }

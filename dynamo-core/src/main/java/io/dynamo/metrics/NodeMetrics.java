@@ -163,7 +163,7 @@ public final class NodeMetrics implements MeterBinder {
 
     private void storage(Meters meters) {
         meters.counter("dynamo.tombstones.purged", "deleted records whose tombstones were purged", Figures::purged);
-        meters.counter("dynamo.tombstones.forgotten", "records whose version vector was pruned", Figures::forgotten);
+        meters.counter("dynamo.tombstones.pruned", "records whose version vector was pruned", Figures::pruned);
         meters.byTarget(
                 "dynamo.tombstones.blocked",
                 "partitions in which a member blocks purging",

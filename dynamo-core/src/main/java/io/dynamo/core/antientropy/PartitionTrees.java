@@ -192,7 +192,7 @@ public final class PartitionTrees implements CommitParticipant {
      * @param durable the record on disk
      * @throws StorageException if the digest cannot be read
      */
-    public void mend(StoredKey key, VersionSet durable) {
+    public void repair(StoredKey key, VersionSet durable) {
         if (isStaged.test(key)) {
             return;
         }

@@ -132,7 +132,7 @@ final class RecordSync {
 
         private boolean isMended(StoredKey key, VersionSet set) {
             try {
-                antiEntropy.trees.mend(key, set);
+                antiEntropy.trees.repair(key, set);
                 return true;
             } catch (StorageException e) {
                 return false;
@@ -145,15 +145,15 @@ final class RecordSync {
                 return;
             }
             Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, known, answer.set());
-            if (!answer.forgotten().isEmpty() || missed != null && !missed.isPurge()) {
+            if (!answer.pruned().isEmpty() || missed != null && !missed.isPurge()) {
                 // Only vector entries are removed now: the next exchange compares the versions.
                 isAllHere = false;
                 isAllThere = false;
             }
             if (answer.purged()) {
                 remove(Tombstones.Candidate.toPurge(key, known));
-            } else if (!answer.forgotten().isEmpty()) {
-                remove(new Tombstones.Candidate(key, Digest.NONE, answer.forgotten()));
+            } else if (!answer.pruned().isEmpty()) {
+                remove(new Tombstones.Candidate(key, Digest.NONE, answer.pruned()));
             } else if (missed != null) {
                 sendRemoval(missed);
             } else if (!answer.set().isEmpty()) {
@@ -169,7 +169,7 @@ final class RecordSync {
         private void remove(Tombstones.Candidate missed) {
             boolean isRemoved = antiEntropy.tombstones.remove(missed);
             if (isRemoved && !missed.isPurge()) {
-                antiEntropy.services.stats().forgotten();
+                antiEntropy.services.stats().pruned();
             }
             if (isRemoved) {
                 isRepaired();

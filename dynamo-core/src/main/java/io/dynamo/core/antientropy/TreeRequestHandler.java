@@ -123,7 +123,7 @@ final class TreeRequestHandler {
                 return;
             }
             try {
-                antiEntropy.trees.mend(key, set);
+                antiEntropy.trees.repair(key, set);
             } catch (StorageException e) {
                 caller.reject(e);
                 return;

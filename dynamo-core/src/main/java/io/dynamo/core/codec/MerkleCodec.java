@@ -116,10 +116,10 @@ final class MerkleCodec {
                             .setSet(wrap(compare.set()))
                             .setWanted(compare.wanted())
                             .setPurged(compare.purged())
-                            .setForgotten(wrap(compare.forgotten()))),
+                            .setPruned(wrap(compare.pruned()))),
                     Wire.Envelope::getCompareRecordResponse,
                     in -> new CompareRecordResponse(
-                            set(in.getSet()), in.getWanted(), in.getPurged(), context(in.getForgotten()))),
+                            set(in.getSet()), in.getWanted(), in.getPurged(), context(in.getPruned()))),
             Row.of(
                     MessageCase.COMPARE_OWNERS,
                     CompareOwnersRequest.class,

@@ -72,7 +72,7 @@ final class ReplicaCodec {
                             .setKey(wrap(put.key()))
                             .setSet(wrap(put.set()))
                             .setSync(put.sync())
-                            .setForgotten(wrap(put.forgotten()))
+                            .setTruncated(wrap(put.truncated()))
                             .addAllHintFor(put.hintFor())),
                     Wire.Envelope::getPutReplica,
                     in -> new PutReplicaRequest(
@@ -80,7 +80,7 @@ final class ReplicaCodec {
                             in.getKey().toByteArray(),
                             set(in.getSet()),
                             in.getSync(),
-                            context(in.getForgotten()),
+                            context(in.getTruncated()),
                             targets(in.getHintForList()))),
             Row.of(
                     MessageCase.PUT_REPLICA_RESPONSE,

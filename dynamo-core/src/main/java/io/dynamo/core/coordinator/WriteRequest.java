@@ -141,7 +141,7 @@ final class WriteRequest extends QuorumRequest {
         Replica.Minted minted = coordinator
                 .replica()
                 .mint(key, withRemains(), policy(), coordinator.owners().role(key), this::localDone);
-        truncated = minted.forgotten();
+        truncated = minted.truncated();
         if (!truncated.isEmpty()) {
             coordinator.stats().truncated();
         }

@@ -26,7 +26,7 @@ public final class NodeStats {
     private final LongAdder dropped = new LongAdder();
     private final LongAdder tooOld = new LongAdder();
     private final LongAdder purged = new LongAdder();
-    private final LongAdder forgotten = new LongAdder();
+    private final LongAdder pruned = new LongAdder();
     private final LongAdder truncations = new LongAdder();
     private final LongAdder handedOver = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
@@ -151,8 +151,8 @@ public final class NodeStats {
     }
 
     /** Counts a record from which version-vector entries of ended incarnations were removed. */
-    public void forgotten() {
-        forgotten.increment();
+    public void pruned() {
+        pruned.increment();
     }
 
     public void truncated() {
@@ -175,7 +175,7 @@ public final class NodeStats {
                 dropped.sum(),
                 tooOld.sum(),
                 purged.sum(),
-                forgotten.sum(),
+                pruned.sum(),
                 truncations.sum(),
                 handedOver.sum(),
                 new Exchanges(
@@ -199,7 +199,7 @@ public final class NodeStats {
      * @param dropped frames of other nodes dropped because of a limit
      * @param tooOld requests of other nodes dropped because they may be older than {@code message.lifetime}
      * @param purged deleted records removed
-     * @param forgotten records from which entries of ended incarnations were removed
+     * @param pruned records from which entries of ended incarnations were removed
      * @param truncations writes that truncated their version vector
      * @param handedOver records delivered to their owners by hinted handoff
      * @param exchanges anti-entropy exchanges that this node started
@@ -216,7 +216,7 @@ public final class NodeStats {
             long dropped,
             long tooOld,
             long purged,
-            long forgotten,
+            long pruned,
             long truncations,
             long handedOver,
             Exchanges exchanges,

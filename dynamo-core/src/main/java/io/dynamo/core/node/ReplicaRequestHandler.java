@@ -176,7 +176,7 @@ final class ReplicaRequestHandler {
                         .await(done);
                 return;
             }
-            boolean isNews = replica.merge(key, request.set(), request.forgotten(), policy, role, done);
+            boolean isNews = replica.merge(key, request.set(), request.truncated(), policy, role, done);
             if (isNews && owners.owns(key)) {
                 List<String> others = new ArrayList<>(owners.ids(key));
                 others.remove(services.self().id());

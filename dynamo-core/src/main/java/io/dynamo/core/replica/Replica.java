@@ -156,7 +156,7 @@ public final class Replica {
      * Merges the record that the coordinator of a write sends.
      *
      * @param incoming the received versions and context
-     * @param forgotten context entries that the coordinator truncated with this write; they are removed after merging
+     * @param truncated context entries that the coordinator truncated with this write; they are removed after merging
      * @param role whether this node is an owner of the key or a fallback
      * @param done receives null or the failure when the result is as durable as the store promises
      * @return whether the other owners should receive the result: it replaces a late repeat, which they may keep
@@ -165,7 +165,7 @@ public final class Replica {
     public boolean merge(
             StoredKey key,
             VersionSet incoming,
-            CausalContext forgotten,
+            CausalContext truncated,
             RecordPolicy store,
             ReplicaRole role,
             Consumer<@Nullable StorageException> done) {
@@ -176,9 +176,9 @@ public final class Replica {
             VersionSet known = sent.replacingRepeats(id -> writeIds.isReplaced(key, record.set(), id));
             VersionSet received = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), known) : known;
             // If truncation is off here, ignore the truncations of other nodes.
-            CausalContext truncated = store.entriesMax() == Truncation.OFF ? CausalContext.EMPTY : forgotten;
+            CausalContext toRemove = store.entriesMax() == Truncation.OFF ? CausalContext.EMPTY : truncated;
             StoredRecord merged = record.merge(received)
-                    .without(truncated, incarnations.current())
+                    .without(toRemove, incarnations.current())
                     .withHint(record.hint().with(role.targets(), runtime.wallMillis()));
             boolean isNew = record == StoredRecord.NONE && !incoming.isEmpty();
             if (merged == record && !store.isRaised() || isNew && purged.wasPurged(key, incoming)) {
@@ -203,9 +203,9 @@ public final class Replica {
      * The result of a write created by this node.
      *
      * @param set the record after the write, to be sent to the other replicas
-     * @param forgotten context entries that were truncated here and are to be removed by the other replicas
+     * @param truncated context entries that were truncated here and are to be removed by the other replicas
      */
-    public record Minted(Dot dot, VersionSet set, CausalContext forgotten) {}
+    public record Minted(Dot dot, VersionSet set, CausalContext truncated) {}
 
     /**
      * Creates the version of a write, and stages the record.
@@ -253,19 +253,19 @@ public final class Replica {
         VersionSet kept =
                 store.lastWriteOnly() ? written.withoutLosers(version, write.named(wallMicros), trusted) : written;
         VersionSet whole = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), kept) : kept;
-        CausalContext forgotten = Truncation.afterWrite(
+        CausalContext truncated = Truncation.afterWrite(
                 record.set(),
                 write.seen(),
                 whole,
                 store.entriesMax(),
                 actor -> !incarnation.drew(actor) && incarnations.runs().hasEnded(actor));
         Hint hint = record.hint().with(role.targets(), runtime.wallMillis());
-        StoredRecord after = new StoredRecord(whole, own, hint).without(forgotten, incarnation);
+        StoredRecord after = new StoredRecord(whole, own, hint).without(truncated, incarnation);
         CommitBatch batch = stage(key, record, after, store, done);
         if (write.attempt() != Attempt.ANONYMOUS) {
             writeIds.add(batch, key, write.id(), dot);
         }
-        return new Minted(dot, whole, forgotten);
+        return new Minted(dot, whole, truncated);
     }
 
     /**

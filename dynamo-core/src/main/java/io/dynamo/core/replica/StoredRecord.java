@@ -102,8 +102,8 @@ public final class StoredRecord {
      * Removes context entries that were truncated or pruned. Actors of the current incarnation stay: their next dots
      * continue from here.
      */
-    public StoredRecord without(CausalContext forgotten, @Nullable Incarnation current) {
-        VersionSet rest = set.without(forgotten, actor -> current != null && current.drew(actor));
+    public StoredRecord without(CausalContext pruned, @Nullable Incarnation current) {
+        VersionSet rest = set.without(pruned, actor -> current != null && current.drew(actor));
         if (rest == set) {
             return this;
         }

@@ -210,7 +210,7 @@ final class PurgeRequestHandler {
         for (int place : agreed) {
             Candidate item = items.get(place);
             if (tombstones.remove(item) && !item.isPurge()) {
-                services.stats().forgotten();
+                services.stats().pruned();
             }
         }
         PurgeResponse answer = new PurgeResponse(tombstones.epoch(partition), agreed);

@@ -193,14 +193,14 @@ public final class CausalContext {
 
     /**
      * Removes actors with all their dots. An actor stays if this context has seen dots of it that are not in {@code
-     * forgotten}: the node that decided to forget may not know these.
+     * pruned}: the node that decided to forget may not know these.
      *
      * @param stays selects actors that must stay
      * @return the smaller context; this if nothing is removed
      */
-    public CausalContext without(CausalContext forgotten, Predicate<Actor> stays) {
-        TreeSet<Actor> gone = new TreeSet<>(forgotten.actors());
-        gone.removeIf(actor -> stays.test(actor) || !forgotten.covers(only(actor::equals)));
+    public CausalContext without(CausalContext pruned, Predicate<Actor> stays) {
+        TreeSet<Actor> gone = new TreeSet<>(pruned.actors());
+        gone.removeIf(actor -> stays.test(actor) || !pruned.covers(only(actor::equals)));
         return gone.isEmpty() ? this : only(actor -> !gone.contains(actor));
     }
 

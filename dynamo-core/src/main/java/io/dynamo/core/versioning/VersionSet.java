@@ -184,11 +184,11 @@ public final class VersionSet {
      * @param stays selects actors that must stay
      * @return the smaller set; this if nothing is removed
      */
-    public VersionSet without(CausalContext forgotten, Predicate<Actor> stays) {
-        if (forgotten.isEmpty()) {
+    public VersionSet without(CausalContext pruned, Predicate<Actor> stays) {
+        if (pruned.isEmpty()) {
             return this;
         }
-        CausalContext rest = context.without(forgotten, actor -> hasLiveOf(actor) || stays.test(actor));
+        CausalContext rest = context.without(pruned, actor -> hasLiveOf(actor) || stays.test(actor));
         return rest == context ? this : new VersionSet(rest, versions);
     }
 

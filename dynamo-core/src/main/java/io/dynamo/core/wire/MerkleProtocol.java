@@ -162,9 +162,9 @@ public final class MerkleProtocol {
      * @param set the responder's versions; empty if the requester already has them
      * @param wanted whether the responder lacks versions of the requester
      * @param purged whether the responder has purged the same tombstone; the requester may purge it, too
-     * @param forgotten the version-vector entries that the responder has pruned; the requester may prune them, too
+     * @param pruned the version-vector entries that the responder has pruned; the requester may prune them, too
      */
-    public record CompareRecordResponse(VersionSet set, boolean wanted, boolean purged, CausalContext forgotten)
+    public record CompareRecordResponse(VersionSet set, boolean wanted, boolean purged, CausalContext pruned)
             implements Message.Response {
 
         /** Creates the response for a record from which nothing was purged or pruned. */
@@ -175,10 +175,10 @@ public final class MerkleProtocol {
         /**
          * Creates the response that lets the requester purge or prune too.
          *
-         * @param forgotten the pruned version-vector entries; empty if the whole record was purged
+         * @param pruned the pruned version-vector entries; empty if the whole record was purged
          */
-        public static CompareRecordResponse removed(CausalContext forgotten) {
-            return new CompareRecordResponse(VersionSet.EMPTY, false, forgotten.isEmpty(), forgotten);
+        public static CompareRecordResponse removed(CausalContext pruned) {
+            return new CompareRecordResponse(VersionSet.EMPTY, false, pruned.isEmpty(), pruned);
         }
     }
 

@@ -49,19 +49,19 @@ public final class ReplicaProtocol {
      *
      * @param key the application's key
      * @param sync whether to sync the write to disk even if the store does not
-     * @param forgotten version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
+     * @param truncated version-vector entries to prune after the merge, because the coordinator truncated the vector; empty
      *     in repairs
      * @param hintFor the owners for which the receiver stores a hint (Dynamo §4.6); empty if it stores a record as an
      *     owner
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record PutReplicaRequest(
-            String store, byte[] key, VersionSet set, boolean sync, CausalContext forgotten, List<String> hintFor)
+            String store, byte[] key, VersionSet set, boolean sync, CausalContext truncated, List<String> hintFor)
             implements Message.KeyRequest {
 
         /** Creates a request to an owner. */
-        public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync, CausalContext forgotten) {
-            this(store, key, set, sync, forgotten, List.of());
+        public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync, CausalContext truncated) {
+            this(store, key, set, sync, truncated, List.of());
         }
 
         /** Creates a request to an owner that prunes nothing. */

@@ -35,7 +35,7 @@ final class TruncatedHistory {
         }
     }
 
-    private record Sent(VersionSet set, CausalContext forgotten) {}
+    private record Sent(VersionSet set, CausalContext truncated) {}
 
     private record Client(CausalContext context, TreeSet<Dot> seen) {}
 
@@ -46,7 +46,7 @@ final class TruncatedHistory {
     private final Map<Dot, Version> minted = new TreeMap<>();
     private final TreeSet<Dot> replaced = new TreeSet<>();
     private long now;
-    private int forgottenEntries;
+    private int truncatedEntries;
 
     TruncatedHistory(SplittableRandom random) {
         this.random = random;
@@ -64,7 +64,7 @@ final class TruncatedHistory {
             step(nodes.get(random.nextInt(nodes.size())));
         }
         assertNothingIsLost();
-        return forgottenEntries;
+        return truncatedEntries;
     }
 
     private void step(Node node) {
@@ -97,14 +97,14 @@ final class TruncatedHistory {
         replaced.addAll(client.seen);
 
         VersionSet whole = before.write(client.context, version);
-        CausalContext forgotten = Truncation.afterWrite(
+        CausalContext truncated = Truncation.afterWrite(
                 before, client.context, whole, ENTRIES_MAX, actor -> !at.drew(actor) && hasEnded(actor));
-        forgottenEntries += forgotten.entries();
-        at.set = whole.without(forgotten, at::drew);
+        truncatedEntries += truncated.entries();
+        at.set = whole.without(truncated, at::drew);
         assertThat(at.set.versions()).isEqualTo(whole.versions());
         assertBounded(at.set, before);
 
-        Sent sent = new Sent(whole, forgotten);
+        Sent sent = new Sent(whole, truncated);
         network.add(sent);
         nodes.stream().filter(node -> node != at && random.nextInt(3) > 0).forEach(node -> receive(node, sent));
         TreeSet<Dot> seen = new TreeSet<>(client.seen);
@@ -124,7 +124,7 @@ final class TruncatedHistory {
     }
 
     private void receive(Node at, Sent sent) {
-        at.set = at.set.merge(sent.set).without(sent.forgotten, at::drew);
+        at.set = at.set.merge(sent.set).without(sent.truncated, at::drew);
     }
 
     private void assertNothingIsLost() {

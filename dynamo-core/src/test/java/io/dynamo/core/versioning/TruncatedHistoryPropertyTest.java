@@ -10,10 +10,10 @@ class TruncatedHistoryPropertyTest {
 
     @Test
     void truncatedRecords_loseNoLiveVersion_andReuseNoDot() {
-        AtomicInteger forgotten = new AtomicInteger();
-        Cases.check(10_000, random -> forgotten.addAndGet(new TruncatedHistory(random).run(random.nextInt(1, 60))));
+        AtomicInteger truncated = new AtomicInteger();
+        Cases.check(10_000, random -> truncated.addAndGet(new TruncatedHistory(random).run(random.nextInt(1, 60))));
         if (!Cases.isReplay()) {
-            assertThat(forgotten.get()).as("entries forgotten in all cases").isGreaterThan(5_000);
+            assertThat(truncated.get()).as("entries forgotten in all cases").isGreaterThan(5_000);
         }
     }
 }

@@ -113,18 +113,18 @@ class TruncationPropertyTest {
     void without_onAReplicaThatIsAhead_keepsTheNewerEntries() {
         Cases.sample(CASES, random -> {
             VersionSet sent = Generated.set(random);
-            CausalContext forgotten = Truncation.excess(sent, random.nextInt(1, 12), someActors(random));
+            CausalContext truncated = Truncation.excess(sent, random.nextInt(1, 12), someActors(random));
             VersionSet merged = Generated.set(random).merge(sent);
             Predicate<Actor> stays = someActors(random);
-            VersionSet after = merged.without(forgotten, stays);
+            VersionSet after = merged.without(truncated, stays);
 
             assertThat(after.versions()).isEqualTo(merged.versions());
             for (Actor actor : merged.context().actors()) {
                 CausalContext part = merged.context().only(actor::equals);
                 boolean goes = !stays.test(actor)
                         && !merged.hasLiveOf(actor)
-                        && forgotten.actors().contains(actor)
-                        && Naive.dotsOf(forgotten).containsAll(Naive.dotsOf(part));
+                        && truncated.actors().contains(actor)
+                        && Naive.dotsOf(truncated).containsAll(Naive.dotsOf(part));
                 assertThat(after.context().only(actor::equals)).isEqualTo(goes ? CausalContext.EMPTY : part);
             }
         });

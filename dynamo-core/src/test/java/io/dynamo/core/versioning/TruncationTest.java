@@ -45,7 +45,7 @@ class TruncationTest {
                         record(vector(new Dot(OLDER, 2), new Dot(OLD, 7), new Dot(PRESENT, 1)), new Dot(PRESENT, 1)));
     }
 
-    private static CausalContext forgotten(VersionSet before, CausalContext seen, int entriesMax) {
+    private static CausalContext truncated(VersionSet before, CausalContext seen, int entriesMax) {
         VersionSet after = before.write(seen, version(new Dot(PRESENT, 2), "new"));
         return Truncation.afterWrite(before, seen, after, entriesMax, OVER);
     }
@@ -56,12 +56,12 @@ class TruncationTest {
         VersionSet replacing = record(all(), new Dot(OLDEST, 5));
         VersionSet withoutOldest = plain.without(vector(new Dot(OLDEST, 5)), NONE);
 
-        assertThat(forgotten(plain, all(), 3)).isEqualTo(vector(new Dot(OLDEST, 5)));
-        assertThat(forgotten(replacing, all(), 3)).as("just replaced").isEqualTo(vector(new Dot(OLDER, 2)));
-        assertThat(forgotten(replacing, CausalContext.EMPTY, 3))
+        assertThat(truncated(plain, all(), 3)).isEqualTo(vector(new Dot(OLDEST, 5)));
+        assertThat(truncated(replacing, all(), 3)).as("just replaced").isEqualTo(vector(new Dot(OLDER, 2)));
+        assertThat(truncated(replacing, CausalContext.EMPTY, 3))
                 .as("still live")
                 .isEqualTo(vector(new Dot(OLDER, 2)));
-        assertThat(forgotten(withoutOldest, all(), 3)).as("news").isEqualTo(vector(new Dot(OLDER, 2)));
+        assertThat(truncated(withoutOldest, all(), 3)).as("news").isEqualTo(vector(new Dot(OLDER, 2)));
     }
 
     /** A writer that never reads sends all its earlier writes in each context. */
@@ -69,10 +69,10 @@ class TruncationTest {
     void newEntriesBeyondTwiceTheLimit_areDroppedAtOnce() {
         VersionSet present = record(vector(new Dot(PRESENT, 1)), new Dot(PRESENT, 1));
 
-        assertThat(forgotten(present, all(), 2).isEmpty())
+        assertThat(truncated(present, all(), 2).isEmpty())
                 .as("four entries, two are meant")
                 .isTrue();
-        assertThat(forgotten(present, all(), 1))
+        assertThat(truncated(present, all(), 1))
                 .isEqualTo(vector(new Dot(OLDEST, 5), new Dot(OLDER, 2), new Dot(OLD, 7)));
     }
 
@@ -81,8 +81,8 @@ class TruncationTest {
         VersionSet record = record(all(), new Dot(PRESENT, 1));
 
         assertThat(Truncation.excess(record, 4, OVER).isEmpty()).isTrue();
-        assertThat(forgotten(record, all(), 4).isEmpty()).isTrue();
-        assertThat(forgotten(record, all(), Truncation.OFF).isEmpty()).isTrue();
+        assertThat(truncated(record, all(), 4).isEmpty()).isTrue();
+        assertThat(truncated(record, all(), Truncation.OFF).isEmpty()).isTrue();
         assertThat(record.without(CausalContext.EMPTY, NONE)).isSameAs(record);
     }
 
@@ -134,11 +134,11 @@ class TruncationTest {
     void truncatingAfterTheMerge_leavesNoFalseSibling() {
         VersionSet before = record(all(), new Dot(OLDEST, 5));
         VersionSet whole = before.write(before.context(), version(new Dot(PRESENT, 2), "new"));
-        CausalContext forgotten = Truncation.excess(whole, 3, OVER);
-        assertThat(forgotten).isEqualTo(vector(new Dot(OLDEST, 5)));
+        CausalContext truncated = Truncation.excess(whole, 3, OVER);
+        assertThat(truncated).isEqualTo(vector(new Dot(OLDEST, 5)));
 
-        assertThat(values(before.merge(whole).without(forgotten, NONE))).containsExactly("new");
-        assertThat(before.merge(whole).without(forgotten, NONE)).isEqualTo(whole.without(forgotten, NONE));
-        assertThat(values(before.merge(whole.without(forgotten, NONE)))).hasSize(2);
+        assertThat(values(before.merge(whole).without(truncated, NONE))).containsExactly("new");
+        assertThat(before.merge(whole).without(truncated, NONE)).isEqualTo(whole.without(truncated, NONE));
+        assertThat(values(before.merge(whole.without(truncated, NONE)))).hasSize(2);
     }
 }

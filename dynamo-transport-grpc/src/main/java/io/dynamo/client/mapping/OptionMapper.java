@@ -3,7 +3,6 @@ package io.dynamo.client.mapping;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.RequestOptions;
-import io.dynamo.api.RequestOptions.Builder;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
@@ -62,8 +61,8 @@ public final class OptionMapper {
         return (int) Math.max(1, Math.min(Integer.MAX_VALUE, TimeUnit.MILLISECONDS.convert(limit)));
     }
 
-    public static Builder options(Verb verb, ReadOptions read) {
-        Builder options = new Builder(verb);
+    public static RequestOptions.Builder options(Verb verb, ReadOptions read) {
+        RequestOptions.Builder options = new RequestOptions.Builder(verb);
         if (read.hasR()) {
             options.r(read.getR());
         }
@@ -80,12 +79,12 @@ public final class OptionMapper {
     }
 
     public static RequestOptions options(Verb verb, WriteOptions write, RequestOptions.Id name) {
-        Builder options = new Builder(verb);
+        RequestOptions.Builder options = new RequestOptions.Builder(verb);
         return fill(name.repeated() ? options.retryOf(name.id()) : options.writeId(name.id()), write)
                 .build();
     }
 
-    public static Builder fill(Builder options, WriteOptions write) {
+    public static RequestOptions.Builder fill(RequestOptions.Builder options, WriteOptions write) {
         if (write.hasW()) {
             options.w(write.getW());
         }
@@ -117,7 +116,8 @@ public final class OptionMapper {
         return common(options, write.hasTimeoutMillis() ? write.getTimeoutMillis() : null, write.getTrace());
     }
 
-    private static Builder common(Builder options, @Nullable Integer millis, boolean trace) {
+    private static RequestOptions.Builder common(
+            RequestOptions.Builder options, @Nullable Integer millis, boolean trace) {
         if (trace) {
             options.trace();
         }

@@ -149,7 +149,7 @@ class CutTest {
         DynamoException failure = catchThrowableOfType(
                 DynamoException.class, () -> cluster.await(likes.add("k", 10, Option.r(1)), LIMIT));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        mend();
+        repair();
         cluster.await(likes.add("k", 10, Option.retryOf(failure.writeId().orElseThrow())), LIMIT);
 
         assertThat(cluster.await(likes.get("k", Option.r(3)), LIMIT)).isEqualTo(11);
@@ -188,8 +188,8 @@ class CutTest {
         cluster.run(LIMIT);
     }
 
-    private void mend() {
-        cluster.mendLinks();
+    private void repair() {
+        cluster.repairLinks();
         assertThat(cluster.settle()).isTrue();
     }
 
@@ -199,7 +199,7 @@ class CutTest {
     }
 
     private <R extends Record> R merged(R initial) {
-        mend();
+        repair();
         return cluster.await(records("c", initial).get("k", Option.r(3)), LIMIT).orElseThrow();
     }
 

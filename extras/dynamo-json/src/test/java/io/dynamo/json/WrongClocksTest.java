@@ -125,7 +125,7 @@ class WrongClocksTest {
     }
 
     private void assertAllAddsCount() {
-        cluster.mendLinks();
+        cluster.repairLinks();
         cluster.run(Duration.ofMinutes(1));
         assertThat(Counters.open(cluster.open("a"), "likes").get("post", Option.r(3)))
                 .isEqualTo(acknowledged);

@@ -59,7 +59,7 @@ class SessionsSimTest {
         request(left, "cart");
         request(right, "theme");
 
-        mend();
+        repair();
 
         assertThat(left.findById(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart", "theme");
     }
@@ -71,7 +71,7 @@ class SessionsSimTest {
         pass(TIMEOUT.minusSeconds(20));
         request(right, "theme");
 
-        mend();
+        repair();
 
         for (int i = 0; i < 12; i++) {
             assertThat(right.findById(id)).isNull();
@@ -139,8 +139,8 @@ class SessionsSimTest {
         pass(DETECTION);
     }
 
-    private void mend() {
-        cluster.mendLinks();
+    private void repair() {
+        cluster.repairLinks();
         pass(DETECTION);
     }
 

@@ -140,8 +140,8 @@ public final class SimulatedCluster {
     }
 
     /** Restores a link after {@link #cut}. */
-    public void mend(String from, String to) {
-        cluster.mend(from, to);
+    public void repair(String from, String to) {
+        cluster.repair(from, to);
     }
 
     /** Clogs a link in one direction: frames are delayed and then arrive all at once. */
@@ -187,8 +187,8 @@ public final class SimulatedCluster {
     }
 
     /** Restores all links: none is cut, clogged or slow any more. */
-    public void mendLinks() {
-        cluster.mendLinks();
+    public void repairLinks() {
+        cluster.repairLinks();
     }
 
     /**

@@ -32,24 +32,24 @@ final class HintChecker {
     private final VirtualCluster cluster;
     private final boolean isSynced;
     private final DotLedger ledger;
-    private final BiFunction<String, String, CausalContext> forgotten;
+    private final BiFunction<String, String, CausalContext> pruned;
     private final Consumer<String> violated;
     private final Map<String, Integer> lives = new TreeMap<>();
     private final Map<String, Long> storedNanos = new TreeMap<>();
 
     /**
-     * @param forgotten returns the version-vector entries that a node has pruned from a key
+     * @param pruned returns the version-vector entries that a node has pruned from a key
      */
     HintChecker(
             VirtualCluster cluster,
             boolean isSynced,
             DotLedger ledger,
-            BiFunction<String, String, CausalContext> forgotten,
+            BiFunction<String, String, CausalContext> pruned,
             Consumer<String> violated) {
         this.cluster = cluster;
         this.isSynced = isSynced;
         this.ledger = ledger;
-        this.forgotten = forgotten;
+        this.pruned = pruned;
         this.violated = violated;
     }
 
@@ -140,7 +140,7 @@ final class HintChecker {
         if (record == null
                 || !DotLedger.setIn(record)
                         .context()
-                        .join(forgotten.apply(target, key.toString()))
+                        .join(pruned.apply(target, key.toString()))
                         .covers(set.context())) {
             violated.accept("HINT " + key + ": " + fallback + " deletes the hint for " + target
                     + ", whose disk does not have the record");

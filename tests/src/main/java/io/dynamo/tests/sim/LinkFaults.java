@@ -54,7 +54,7 @@ final class LinkFaults {
             int from = port(link.from());
             int to = port(link.to());
             network.cut(from, to);
-            ends.add(() -> network.mend(from, to));
+            ends.add(() -> network.repair(from, to));
         }
         return () -> ends.forEach(Runnable::run);
     }

@@ -29,7 +29,7 @@ class CutDuringChangeTest extends GrowingCluster {
         cluster.run(Duration.ofSeconds(10));
         writeAll("late", 2);
 
-        mend();
+        repair();
         assertHas("early");
         assertHas("late");
     }
@@ -50,7 +50,7 @@ class CutDuringChangeTest extends GrowingCluster {
         cluster.run(SECOND);
         cluster.restart("a");
 
-        mend();
+        repair();
         assertHas("alone");
     }
 
@@ -104,8 +104,8 @@ class CutDuringChangeTest extends GrowingCluster {
                 write -> assertThat(cluster.await(write, LIMIT).acknowledged()).hasSize(w));
     }
 
-    private void mend() {
-        cluster.mendLinks();
+    private void repair() {
+        cluster.repairLinks();
         awaitSettled();
         cluster.run(Duration.ofSeconds(10));
     }

@@ -114,7 +114,7 @@ class DeleteTest {
         story.silently(() -> story.cluster.run(Duration.ofMinutes(5)));
         disks();
         story.narrate("The links work again.");
-        story.cluster.mendLinks();
+        story.cluster.repairLinks();
         story.silently(() -> story.cluster.run(Duration.ofSeconds(60)));
         disks();
         story.get(third, KEY, Option.r(1));

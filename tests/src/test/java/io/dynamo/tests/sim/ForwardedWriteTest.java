@@ -63,7 +63,7 @@ class ForwardedWriteTest {
                     cluster.cut(owner, other);
                 }
             }
-            cluster.after(Duration.ofSeconds(30), cluster::mendLinks);
+            cluster.after(Duration.ofSeconds(30), cluster::repairLinks);
         });
     }
 

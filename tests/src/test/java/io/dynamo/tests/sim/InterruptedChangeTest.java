@@ -89,7 +89,7 @@ class InterruptedChangeTest extends GrowingCluster {
             assertThat(cluster.core("a").membership().state().phase()).isEqualTo(Phase.STABLE);
             assertThat(cluster.core("c").membership().state().phase()).isEqualTo(Phase.COPYING);
 
-            cluster.mendLinks();
+            cluster.repairLinks();
             ends.forEach(end -> cluster.await(end, LIMIT));
             awaitSettled();
             assertThat(cluster.ids())
@@ -122,7 +122,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.run(SECOND.multipliedBy(15));
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");
 
-        cluster.mendLinks();
+        cluster.repairLinks();
         cluster.run(SECOND.multipliedBy(15));
         assertThat(cluster.members().latest().voters()).containsExactly("a", "b", "c", "d");
     }
@@ -142,7 +142,7 @@ class InterruptedChangeTest extends GrowingCluster {
         cluster.wipe("d");
         change("b", state -> state.remove("d"));
         cluster.run(SECOND);
-        cluster.mendLinks();
+        cluster.repairLinks();
         cluster.run(SECOND.multipliedBy(30));
 
         assertThat(cluster.members().latest().currentIds()).containsExactly("a", "b", "c");

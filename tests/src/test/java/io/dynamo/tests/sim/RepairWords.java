@@ -58,7 +58,7 @@ final class RepairWords {
             return (compared.set().isEmpty() ? "you have all of it" : "it is " + Transcript.describe(compared.set()))
                     + (compared.wanted() ? "; send me yours" : "")
                     + (compared.purged() ? "; I have purged what you have" : "")
-                    + (compared.forgotten().isEmpty() ? "" : "; I have pruned entries of your version vector");
+                    + (compared.pruned().isEmpty() ? "" : "; I have pruned entries of your version vector");
         }
         if (message instanceof RangeRequest range) {
             return "send the next range of " + range.store();

@@ -43,7 +43,7 @@ class SimulatedClusterTest {
         cluster.cut("a", "b");
         var unused = store("a").get("k", Option.askAll());
         cluster.run(Duration.ofMillis(700));
-        cluster.mend("a", "b");
+        cluster.repair("a", "b");
         cluster.pause("a", Duration.ofMillis(1_500));
         cluster.run(SOON);
         EmbeddedNode node = (EmbeddedNode) Objects.requireNonNull(cluster.node("a"));
@@ -65,7 +65,7 @@ class SimulatedClusterTest {
         assertThatThrownBy(() -> cluster.await(store("c").put("k", "right", seen.context()), SOON))
                 .isInstanceOfSatisfying(
                         QuorumException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
-        cluster.mendLinks();
+        cluster.repairLinks();
         cluster.run(SOON);
         cluster.await(store("b").get("k", Option.askAll()), SOON);
         // Read repair is still in flight when the read returns.
@@ -155,8 +155,8 @@ class SimulatedClusterTest {
     void cutLink_canBeMendedSeparately() {
         cluster.isolate("b");
         cluster.cut("a", "c");
-        cluster.mend("a", "b");
-        cluster.mend("b", "a");
+        cluster.repair("a", "b");
+        cluster.repair("b", "a");
         cluster.run(SOON);
         assertThat(cluster.await(store("a").get("k"), SOON).siblings()).isEmpty();
     }

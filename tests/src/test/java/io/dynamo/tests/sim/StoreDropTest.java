@@ -71,7 +71,7 @@ class StoreDropTest {
         fill(siblings("c", "kept"), "kept");
         cluster.run(Duration.ofSeconds(1));
         cluster.keepCopy("c");
-        cluster.mendLinks();
+        cluster.repairLinks();
         isLoaded = true;
         cluster.ids().forEach(id -> load(siblings(id, "doomed"), id, random));
         cluster.run(Duration.ofMillis(random.nextInt(300)));

@@ -68,8 +68,8 @@ class VectorPruningTest {
         return message -> message.message() instanceof PurgeRequest purge && purge.step() == step;
     }
 
-    private static long forgotten(TestCluster cluster, String node) {
-        return cluster.core(node).figures().forgotten();
+    private static long pruned(TestCluster cluster, String node) {
+        return cluster.core(node).figures().pruned();
     }
 
     private static String firstOwner(TestCluster cluster, String key) {
@@ -95,7 +95,7 @@ class VectorPruningTest {
                 assertThat(cluster.held(node, "k").encoded())
                         .isEqualTo(cluster.held("a", "k").encoded());
                 assertThat(cluster.values(node, "k")).containsExactly("b5");
-                assertThat(forgotten(cluster, node)).isEqualTo(1);
+                assertThat(pruned(cluster, node)).isEqualTo(1);
                 assertThat(cluster.core(node).figures().purged()).isZero();
                 assertThat(cluster.core(node).purgeBlocked()).isEmpty();
             }
@@ -134,7 +134,7 @@ class VectorPruningTest {
             Actor running = cluster.held("a", "k").context().actors().get(4);
             overwrite(cluster, "b", "k", "other");
             cluster.time.run(LONG_ENOUGH);
-            assertThat(forgotten(cluster, "a")).isEqualTo(1);
+            assertThat(pruned(cluster, "a")).isEqualTo(1);
 
             overwrite(cluster, "a", "k", "again");
 
@@ -271,7 +271,7 @@ class VectorPruningTest {
                 runs(cluster, "a", "k", 5);
                 cluster.network.lose(message ->
                         isStep(Step.COMMIT).test(message) && message.to().equals(missing));
-                cluster.time.runUntil(() -> forgotten(cluster, list.get(1)) == 1, LONG_ENOUGH);
+                cluster.time.runUntil(() -> pruned(cluster, list.get(1)) == 1, LONG_ENOUGH);
                 cluster.time.run(TestCluster.SECOND);
                 cluster.network.heal();
                 assertThat(entries(cluster, missing, "k")).isEqualTo(5);
@@ -296,7 +296,7 @@ class VectorPruningTest {
                     assertThat(entries(cluster, node, "k")).isLessThanOrEqualTo(2);
                     assertThat(cluster.values(node, "k")).containsExactly("w");
                 }
-                assertThat(forgotten(cluster, missing)).isEqualTo(1);
+                assertThat(pruned(cluster, missing)).isEqualTo(1);
             }
         }
     }
@@ -312,7 +312,7 @@ class VectorPruningTest {
                     .or(message -> message.is(PutReplicaRequest.class))
                     .and(message -> message.to().equals(behind));
             cluster.network.lose(missed);
-            cluster.time.runUntil(() -> forgotten(cluster, first) == 1, LONG_ENOUGH);
+            cluster.time.runUntil(() -> pruned(cluster, first) == 1, LONG_ENOUGH);
             cluster.text(first).put("k", "newest", cluster.text(first).get("k").context());
             cluster.network.lose(missed.or(message -> message.message() instanceof CompareTreesRequest compare
                     && compare.partition() == partition("k")
@@ -325,7 +325,7 @@ class VectorPruningTest {
             cluster.network.lose(missed);
             cluster.time.runUntil(() -> cluster.core(wiped).recovery().isEmpty(), LONG_ENOUGH);
 
-            assertThat(forgotten(cluster, wiped)).isEqualTo(1);
+            assertThat(pruned(cluster, wiped)).isEqualTo(1);
             assertThat(cluster.values(wiped, "k")).containsExactly("newest");
         }
     }
@@ -367,7 +367,7 @@ class VectorPruningTest {
             cluster.time.run(Duration.ofSeconds(40));
             overwrite(cluster, "b", "k", "w");
             Context token = cluster.text("b").get("k").context();
-            cluster.time.runUntil(() -> forgotten(cluster, "c") == 1, LONG_ENOUGH);
+            cluster.time.runUntil(() -> pruned(cluster, "c") == 1, LONG_ENOUGH);
             assertThat(entries(cluster, "c", "k")).isEqualTo(2);
 
             ReadResult<String> result = cluster.text("c").get("k", Option.r(1), Option.session(token));

@@ -108,7 +108,7 @@ class OwnReconcilerTest {
             if (i % 10 == 5) {
                 cluster.isolate(cluster.ids().get(random.nextInt(3)));
             } else if (i % 10 == 9) {
-                cluster.mendLinks();
+                cluster.repairLinks();
             }
             // Half of the time, the next wish comes before this one is done.
             cluster.run(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(300)));

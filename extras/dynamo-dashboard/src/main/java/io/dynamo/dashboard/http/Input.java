@@ -41,7 +41,7 @@ public final class Input {
     public static void onlyFields(JsonNode object, List<String> allowed) {
         for (String name : object.propertyNames()) {
             if (!allowed.contains(name)) {
-                throw Problem.badInput(Problem.shown(name), "(unknown field)", String.join(", ", allowed));
+                throw Problem.badInput(Problem.sanitize(name), "(unknown field)", String.join(", ", allowed));
             }
         }
     }

@@ -48,7 +48,7 @@ public final class OriginCheck {
     }
 
     private static ProblemException refused(String header, String value, String allowed) {
-        return Problem.of(403, "Refused", header + " = " + Problem.shown(value) + "; allowed: " + allowed)
+        return Problem.of(403, "Refused", header + " = " + Problem.sanitize(value) + "; allowed: " + allowed)
                 .exception();
     }
 }

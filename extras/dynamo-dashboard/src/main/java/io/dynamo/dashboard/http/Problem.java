@@ -74,14 +74,15 @@ public record Problem(
 
     /** Returns an exception that names the field, its value and what is allowed. */
     public static ProblemException badInput(String field, String value, String allowed) {
-        String detail = field + " = " + shown(value) + "; allowed: " + allowed;
-        return new Problem("Bad input", 400, detail, field, shown(value), allowed, null, null, null, null, null, null)
+        String detail = field + " = " + sanitize(value) + "; allowed: " + allowed;
+        return new Problem(
+                        "Bad input", 400, detail, field, sanitize(value), allowed, null, null, null, null, null, null)
                 .exception();
     }
 
     /** Returns an exception for a read that found no value. Its context lets the next write replace a tombstone. */
     public static ProblemException noKey(String key, @Nullable Long traceId, String context) {
-        String detail = "there is no key " + shown(key);
+        String detail = "there is no key " + sanitize(key);
         return new Problem("Not found", 404, detail, null, null, null, null, null, null, null, traceId, context)
                 .exception();
     }
@@ -91,7 +92,7 @@ public record Problem(
     }
 
     /** Shortens input that an error message quotes. */
-    public static String shown(String input) {
+    public static String sanitize(String input) {
         return input.length() <= SHOWN_CHARS_MAX ? input : input.substring(0, SHOWN_CHARS_MAX) + "…";
     }
 

@@ -33,7 +33,7 @@ public final class Routes {
         throw Problem.of(
                         isKnown ? 405 : 404,
                         "Refused",
-                        "there is no route for " + call.method() + " " + Problem.shown(call.path()))
+                        "there is no route for " + call.method() + " " + Problem.sanitize(call.path()))
                 .exception();
     }
 }

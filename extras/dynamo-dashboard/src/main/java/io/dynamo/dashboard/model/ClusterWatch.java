@@ -11,9 +11,9 @@ import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Daemons;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.ProblemException;
-import io.dynamo.dashboard.model.ClusterState.Belief;
-import io.dynamo.dashboard.model.ClusterState.Config;
-import io.dynamo.dashboard.model.ClusterState.Members;
+import io.dynamo.dashboard.model.ClusterOverview.Belief;
+import io.dynamo.dashboard.model.ClusterOverview.Config;
+import io.dynamo.dashboard.model.ClusterOverview.Members;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.RecoveryProgress;
@@ -159,11 +159,11 @@ public final class ClusterWatch implements AutoCloseable {
      *
      * @param event the number of the newest event at that time; newer states have higher numbers
      */
-    public record Published(@JsonUnwrapped ClusterState state, long event) {}
+    public record Published(@JsonUnwrapped ClusterOverview state, long event) {}
 
     /** Publishes the state at once if it has changed, and returns it. */
     public synchronized Published publish() {
-        ClusterState state = state();
+        ClusterOverview state = state();
         last.map(Layout::members)
                 .filter(now -> now.phase() == Phase.STABLE && now.number() != settled)
                 .flatMap(now -> ask(() -> {
@@ -180,18 +180,18 @@ public final class ClusterWatch implements AutoCloseable {
         return new Published(state, journal.last());
     }
 
-    public synchronized ClusterState state() {
+    public synchronized ClusterOverview state() {
         Optional<Layout> layout = layout();
         List<String> owners = layout.map(now -> now.placement().owners()).orElse(List.of());
-        List<ClusterState.Node> nodes =
+        List<ClusterOverview.Node> nodes =
                 backend.ids().stream().map(id -> node(id, owners)).toList();
-        hints.retain(nodes.stream().map(ClusterState.Node::id).toList());
+        hints.retain(nodes.stream().map(ClusterOverview.Node::id).toList());
         Optional<Membership> members = layout.map(Layout::members);
         boolean isMoving = change.isEmpty()
                 && members.filter(now -> now.phase() != Phase.STABLE).isPresent();
         ClusterBackend.Description description = backend.description();
         long number = members.map(Membership::number).orElse(0L);
-        return new ClusterState(
+        return new ClusterOverview(
                 nodes,
                 new Members(
                         number,
@@ -243,7 +243,7 @@ public final class ClusterWatch implements AutoCloseable {
         return held;
     }
 
-    private ClusterState.Node node(String id, List<String> owners) {
+    private ClusterOverview.Node node(String id, List<String> owners) {
         long asked = clock.millis();
         Optional<NodeStatus> view = backend.node(id).flatMap(node -> ask(node::view));
         Map<String, Belief> believed = new TreeMap<>();
@@ -274,7 +274,7 @@ public final class ClusterWatch implements AutoCloseable {
                 .map(RecoveryProgress::getPartitions)
                 .orElse(0);
         String unseen = view.isPresent() ? "" : backend.whyUnseen(id);
-        return new ClusterState.Node(
+        return new ClusterOverview.Node(
                 NodeIds.shown(id),
                 unseen.isEmpty()
                         ? view.isPresent()

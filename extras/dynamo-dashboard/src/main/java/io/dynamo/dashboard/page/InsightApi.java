@@ -4,7 +4,7 @@ import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.http.ProblemException;
-import io.dynamo.dashboard.model.ClusterState;
+import io.dynamo.dashboard.model.ClusterOverview;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventReceiver;
@@ -22,7 +22,7 @@ public final class InsightApi {
     private static final int LINES_MAX = 10_000;
     private static final int TALKS_MAX = 200;
 
-    private record Gossip(Map<String, Map<String, ClusterState.Belief>> beliefs, List<GossipNews.Talk> talks) {}
+    private record Gossip(Map<String, Map<String, ClusterOverview.Belief>> beliefs, List<GossipNews.Talk> talks) {}
 
     private record Events(List<EventLog.Line> events) {}
 
@@ -50,12 +50,12 @@ public final class InsightApi {
     }
 
     public static ProblemException unknown(String key) {
-        return Problem.notFound("no version is known of the key " + Problem.shown(key));
+        return Problem.notFound("no version is known of the key " + Problem.sanitize(key));
     }
 
     /** {@code GET /api/gossip}. */
     Object gossip(HttpCall call) {
-        Map<String, Map<String, ClusterState.Belief>> beliefs = new TreeMap<>();
+        Map<String, Map<String, ClusterOverview.Belief>> beliefs = new TreeMap<>();
         watch.state().nodes().forEach(node -> beliefs.put(node.id(), node.beliefs()));
         return new Gossip(beliefs, parts.gossip().last(TALKS_MAX));
     }
@@ -82,6 +82,6 @@ public final class InsightApi {
     Object trace(HttpCall call) {
         String id = call.pathParam();
         return (id.matches("\\d{1,18}") ? parts.traces().find(Long.parseLong(id)) : Optional.<RequestTrace>empty())
-                .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.shown(id) + " any more"));
+                .orElseThrow(() -> Problem.notFound("there is no trace " + Problem.sanitize(id) + " any more"));
     }
 }

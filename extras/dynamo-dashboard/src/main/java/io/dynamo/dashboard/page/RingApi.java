@@ -9,7 +9,7 @@ import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class RingApi {
     public String existing(String id) {
         return known(id)
                 .orElseThrow(() ->
-                        Problem.notFound("there is no node " + Problem.shown(id) + "; the nodes are " + knownIds()));
+                        Problem.notFound("there is no node " + Problem.sanitize(id) + "; the nodes are " + knownIds()));
     }
 
     public String knownIds() {

@@ -253,8 +253,8 @@ public final class VirtualCluster {
         network.cut(machine(from).port(), machine(to).port());
     }
 
-    public void mend(String from, String to) {
-        network.mend(machine(from).port(), machine(to).port());
+    public void repair(String from, String to) {
+        network.repair(machine(from).port(), machine(to).port());
     }
 
     public void clog(String from, String to, Duration duration) {
@@ -288,7 +288,7 @@ public final class VirtualCluster {
         }
     }
 
-    public void mendLinks() {
+    public void repairLinks() {
         network.heal();
     }
 

@@ -121,8 +121,8 @@ public final class VirtualHosts {
         network.cut(port, otherPort);
         network.cut(otherPort, port);
         after(time, () -> {
-            network.mend(port, otherPort);
-            network.mend(otherPort, port);
+            network.repair(port, otherPort);
+            network.repair(otherPort, port);
         });
     }
 

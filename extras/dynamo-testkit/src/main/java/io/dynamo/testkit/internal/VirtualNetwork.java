@@ -75,7 +75,7 @@ public final class VirtualNetwork {
     }
 
     /** Undoes one {@link #cut}. The link stays cut while another fault cuts it. */
-    public void mend(int fromPort, int toPort) {
+    public void repair(int fromPort, int toPort) {
         cuts.computeIfPresent(link(fromPort, toPort), (link, count) -> count > 1 ? count - 1 : null);
     }
 

@@ -9,7 +9,7 @@ import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventLog.Kind;

@@ -1,6 +1,6 @@
 package io.dynamo.examples.dashboard.control;
 
-import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.examples.dashboard.control.Durations.Latency;
 import java.util.concurrent.TimeUnit;
 

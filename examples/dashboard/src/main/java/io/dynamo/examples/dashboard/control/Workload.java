@@ -4,7 +4,7 @@ import io.dynamo.api.Context;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess.Found;
 import io.dynamo.dashboard.http.Json;
-import io.dynamo.dashboard.model.ClusterState.Config;
+import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.Journal;
 import java.time.Clock;

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param hints the newest 100 writes that wait for a primary
  * @param links the directions of links that have a fault
  */
-public record ClusterState(
+public record ClusterOverview(
         List<Node> nodes,
         Members members,
         Config config,
