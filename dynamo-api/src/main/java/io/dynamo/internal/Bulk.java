@@ -42,7 +42,7 @@ final class Bulk<I, R> {
     // Leaves half of the write window to the application's other writes.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
     private static final double GROWTH = 1.0 / 8;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     final Map<String, DynamoException> failures = new LinkedHashMap<>();
 
@@ -86,7 +86,7 @@ final class Bulk<I, R> {
         this.verb = verb;
         this.options = options.clone();
         this.waitNanosMax = CallerTimeout.beyond(
-                PATIENCE_NANOS + store.bytes.timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL));
+                MAX_WAIT_NANOS + store.bytes.timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL));
         this.source = source;
         this.single = single;
         this.succeeded = succeeded;
@@ -192,7 +192,7 @@ final class Bulk<I, R> {
     }
 
     private void fail(Attempt<I> attempt, Throwable failure) {
-        if (failure instanceof OverloadedException refusal && runtime.nanoTime() - succeededNanos < PATIENCE_NANOS) {
+        if (failure instanceof OverloadedException refusal && runtime.nanoTime() - succeededNanos < MAX_WAIT_NANOS) {
             pauseNanos = refusal.retryAfter().toNanos();
             tryAgain(attempt);
         } else if ((failure instanceof QuorumException || failure instanceof UnavailableException)

@@ -2,7 +2,7 @@ package io.dynamo.metrics;
 
 import io.dynamo.api.DynamoNode;
 import io.dynamo.core.embedded.EmbeddedNode;
-import io.dynamo.core.metrics.NodeStats.Figures;
+import io.dynamo.core.metrics.NodeStats.Stats;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.proto.RecoveryProgress;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -71,7 +71,7 @@ public final class NodeMetrics implements MeterBinder {
                 "members without a link",
                 () -> node.health().missing().size());
         meters.gauge("dynamo.members.suspected", "members that are linked and do not answer", this::suspected);
-        meters.counter("dynamo.members.suspicions", "times a member was suspected", Figures::suspicions);
+        meters.counter("dynamo.members.suspicions", "times a member was suspected", Stats::suspicions);
     }
 
     private long suspected() {
@@ -81,12 +81,12 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private void requests(Meters meters) {
-        meters.counter("dynamo.requests.shed", "requests refused at a limit", Figures::shed);
-        meters.counter("dynamo.frames.dropped", "frames dropped because a lane was full", Figures::dropped);
-        meters.counter("dynamo.frames.too-old", "requests older than message.lifetime", Figures::tooOld);
-        meters.counter("dynamo.siblings", "reads that found several versions", Figures::siblings);
-        meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Figures::repairs);
-        meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Figures::truncations);
+        meters.counter("dynamo.requests.shed", "requests refused at a limit", Stats::shed);
+        meters.counter("dynamo.frames.dropped", "frames dropped because a lane was full", Stats::dropped);
+        meters.counter("dynamo.frames.too-old", "requests older than message.lifetime", Stats::tooOld);
+        meters.counter("dynamo.siblings", "reads that found several versions", Stats::siblings);
+        meters.counter("dynamo.read.repairs", "stale replicas repaired after a read", Stats::repairs);
+        meters.counter("dynamo.clock.truncations", "writes that truncated their version vector", Stats::truncations);
         meters.counter(
                 "dynamo.settling.blocked",
                 "times a document could not drop its old writers",
@@ -94,7 +94,7 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private void hints(Meters meters) {
-        meters.counter("dynamo.hints.handed-over", "records delivered by hinted handoff", Figures::handedOver);
+        meters.counter("dynamo.hints.handed-over", "records delivered by hinted handoff", Stats::handedOver);
         meters.counter(
                 "dynamo.hints.refused",
                 "hints refused at hints.bytes",
@@ -131,23 +131,23 @@ public final class NodeMetrics implements MeterBinder {
         meters.counter(
                 "dynamo.anti-entropy.passes",
                 "Merkle-tree comparisons of a partition with another owner",
-                figures -> figures.exchanges().count());
+                stats -> stats.exchanges().count());
         meters.counter(
                 "dynamo.anti-entropy.given-up",
                 "comparisons that ended because the other owner did not answer",
-                figures -> figures.exchanges().givenUp());
+                stats -> stats.exchanges().givenUp());
         meters.counter(
                 "dynamo.anti-entropy.hashes",
                 "digests sent in comparisons",
-                figures -> figures.exchanges().hashes());
+                stats -> stats.exchanges().hashes());
         meters.counter(
                 "dynamo.anti-entropy.repaired",
                 "records repaired by comparisons",
-                figures -> figures.exchanges().repaired());
+                stats -> stats.exchanges().repaired());
         meters.counter(
                 "dynamo.recovery.lost",
                 "partitions of which every owner had lost its data, or was removed by force",
-                figures -> figures.exchanges().lost());
+                stats -> stats.exchanges().lost());
         meters.gauge(
                 "dynamo.recovery.partitions",
                 "partitions that this node has yet to copy",
@@ -162,8 +162,8 @@ public final class NodeMetrics implements MeterBinder {
     }
 
     private void storage(Meters meters) {
-        meters.counter("dynamo.tombstones.purged", "deleted records whose tombstones were purged", Figures::purged);
-        meters.counter("dynamo.tombstones.pruned", "records whose version vector was pruned", Figures::pruned);
+        meters.counter("dynamo.tombstones.purged", "deleted records whose tombstones were purged", Stats::purged);
+        meters.counter("dynamo.tombstones.pruned", "records whose version vector was pruned", Stats::pruned);
         meters.byTarget(
                 "dynamo.tombstones.blocked",
                 "partitions in which a member blocks purging",
@@ -171,17 +171,17 @@ public final class NodeMetrics implements MeterBinder {
         meters.gauge(
                 "dynamo.buffer.waiting",
                 "acknowledged writes that are not in the engine yet",
-                () -> node.figures().buffer().waiting());
+                () -> node.stats().buffer().waiting());
         meters.counter(
                 "dynamo.buffer.lost",
                 "acknowledged writes that were lost because a later commit failed",
-                figures -> figures.buffer().lost());
+                stats -> stats.buffer().lost());
         meters.flag("dynamo.storage.damaged", "1 if the storage is damaged", node.core()::isDamaged);
-        for (String name : node.storageFigures().keySet()) {
+        for (String name : node.storageStats().keySet()) {
             meters.gauge(
                     "dynamo.storage." + name,
                     "a figure of the storage engine",
-                    () -> node.storageFigures().getOrDefault(name, 0L));
+                    () -> node.storageStats().getOrDefault(name, 0L));
         }
     }
 
@@ -194,8 +194,8 @@ public final class NodeMetrics implements MeterBinder {
             this.registry = registry;
         }
 
-        void counter(String name, String description, ToDoubleFunction<Figures> count) {
-            counter(name, description, () -> count.applyAsDouble(node.figures()));
+        void counter(String name, String description, ToDoubleFunction<Stats> count) {
+            counter(name, description, () -> count.applyAsDouble(node.stats()));
         }
 
         void counter(String name, String description, DoubleSupplier count) {

@@ -2,6 +2,7 @@ package io.dynamo.core.admin;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
@@ -15,7 +16,6 @@ import io.dynamo.proto.AdminRequest.Subtree;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.AdminResponse.Batch;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.api.RequestOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

@@ -12,7 +12,6 @@ import io.dynamo.api.admin.StoreView;
 import io.dynamo.core.admin.Consequences.Survey;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.Quorums;
-import io.dynamo.core.membership.Membership;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
@@ -102,7 +101,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     @Override
     public Membership members() {
         ClusterState state = core.membership().state();
-        return shown(state, Collections.emptyMap(), waitsFor(state), List.of());
+        return toView(state, Collections.emptyMap(), waitsFor(state), List.of());
     }
 
     /** Members that have no link to another one report that they are catching up, but they are not the cause. */
@@ -138,7 +137,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         }
 
         return unlessClosed(preview(change, UnaryOperator.identity())
-                .thenApply(preview -> shown(preview, change))
+                .thenApply(preview -> toView(preview, change))
                 .whenComplete((plan, failure) -> plans.decrementAndGet()));
     }
 
@@ -172,15 +171,15 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 .map(Member::id)
                 .toList();
         List<Integer> moving =
-                shown(after).moves().stream().map(Move::partition).distinct().toList();
+                toView(after).moves().stream().map(Move::partition).distinct().toList();
         return statuses.sizes(moving).thenApply(sizes -> new Survey(freeBytes, recovering, sizes));
     }
 
-    private Membership shown(Preview preview, ClusterChange change) {
+    private Membership toView(Preview preview, ClusterChange change) {
         List<String> consequences = mayHarm(change)
                 ? new Consequences(settings(), preview.before(), preview.after(), change, preview.survey()).sentences()
                 : List.of();
-        return shown(preview.after(), preview.survey().sizes(), List.of(), consequences);
+        return toView(preview.after(), preview.survey().sizes(), List.of(), consequences);
     }
 
     private boolean mayHarm(ClusterChange change) {
@@ -259,7 +258,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     CompletionStage<Membership> changeByGossip(StoreQuorum quorum) {
         return unlessClosed(core.membership()
                 .changeByGossip(state -> successor(state, quorum))
-                .thenApply(this::shown));
+                .thenApply(this::toView));
     }
 
     /**
@@ -392,7 +391,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
             Stores.checkName(wanted.store());
         }
         Quorums.check(wanted, settings().store(wanted.store()));
-        return state.quorum(shown(state).quorum(wanted.store()), wanted);
+        return state.quorum(toView(state).quorum(wanted.store()), wanted);
     }
 
     /** Returns the next state; the current one if the change has already begun, so that a command may be repeated. */
@@ -441,7 +440,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     /** A node stops before it uses a state in which it is not a member, so it knows only the previous one. */
     private void endWithoutThisNode(ClusterChange change, CompletableFuture<Membership> ended) {
         ClusterState state = core.membership().state();
-        Membership last = shown(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
+        Membership last = toView(state.phase() == ClusterState.Phase.SWITCHING ? state.advance() : state);
         if (!isMember(core.id(), last) && hasTakenEffect(change, last)) {
             ended.complete(last);
         } else {
@@ -466,15 +465,15 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return membership.members().stream().anyMatch(member -> member.id().equals(id));
     }
 
-    private Membership shown(ClusterState state) {
-        return shown(state, Collections.emptyMap(), List.of(), List.of());
+    private Membership toView(ClusterState state) {
+        return toView(state, Collections.emptyMap(), List.of(), List.of());
     }
 
-    private Membership shown(
+    private Membership toView(
             ClusterState state, Map<Integer, PartitionSize> sizes, List<String> waitsFor, List<String> consequences) {
         List<Member> members = state.members().stream()
                 .filter(member -> member.standing() != Standing.REMOVED)
-                .map(this::shown)
+                .map(this::toView)
                 .toList();
         Phase phase = switch (state.phase()) {
             case STABLE -> Phase.STABLE;
@@ -493,7 +492,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 consequences);
     }
 
-    private Member shown(ClusterState.Member member) {
+    private Member toView(ClusterState.Member member) {
         Peer peer = core.membership().peer(member.id());
         int copying = peer == null
                 ? 0

@@ -45,7 +45,7 @@ final class StatusReporter {
     NodeStatus.Builder status() {
         Health health = core.health();
         Map<String, Long> engine = core.engine().statistics();
-        var counted = services.stats().figures();
+        var counted = services.stats().stats();
         NodeStatus.Builder status = brief(core)
                 .setVersion("simulated")
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(core.runtime().nanoTime() - startNanos))
@@ -107,8 +107,8 @@ final class StatusReporter {
     }
 
     private List<Hints> byTarget(SortedMap<String, Waiting> hints) {
-        HintQuota.Figures figures = core.hints();
-        figures.missedWrites().byTarget().keySet().forEach(target -> hints.putIfAbsent(target, new Waiting(0, 0)));
+        HintQuota.Stats stats = core.hints();
+        stats.missedWrites().byTarget().keySet().forEach(target -> hints.putIfAbsent(target, new Waiting(0, 0)));
         long nowMillis = services.runtime().wallMillis();
         List<Hints> all = new ArrayList<>();
         hints.forEach((target, waiting) -> {
@@ -118,7 +118,7 @@ final class StatusReporter {
                     .setTarget(target)
                     .setCount(waiting.count())
                     .setOldestMillis(ageMillis)
-                    .setMissedWrites(figures.missedBy(target))
+                    .setMissedWrites(stats.missedBy(target))
                     .build());
         });
         return all.stream()

@@ -286,9 +286,9 @@ public final class BackgroundThrottle {
     }
 
     /** Returns the state after the last step, for metrics. */
-    public Figures figures() {
+    public Stats stats() {
         Step step = last();
-        return new Figures(Math.min(step.share(), othersShare()), step.p99Nanos(), step.baselineNanos());
+        return new Stats(Math.min(step.share(), othersShare()), step.p99Nanos(), step.baselineNanos());
     }
 
     /**
@@ -298,5 +298,5 @@ public final class BackgroundThrottle {
      * @param p99Nanos p99 of the last step; 0 if there were too few requests
      * @param baselineNanos p99 without background work; 0 if unknown
      */
-    public record Figures(double share, long p99Nanos, long baselineNanos) {}
+    public record Stats(double share, long p99Nanos, long baselineNanos) {}
 }

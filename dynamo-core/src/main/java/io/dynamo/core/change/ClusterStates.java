@@ -250,7 +250,11 @@ public final class ClusterStates {
                 follow(state, from);
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("node {}: ignored a message from {}: {}", services.id(), ForeignText.shown(from), e.getMessage());
+            LOG.warn(
+                    "node {}: ignored a message from {}: {}",
+                    services.id(),
+                    ForeignText.sanitize(from),
+                    e.getMessage());
         }
     }
 
@@ -265,7 +269,7 @@ public final class ClusterStates {
                         + ": if they are right, restart it with an empty data directory and their seeds; if not, give it"
                         + " another address, or remove it there";
         if (calledByForeignCluster().isEmpty()) {
-            LOG.warn("node {}: {}", services.id(), ForeignText.shown(problem));
+            LOG.warn("node {}: {}", services.id(), ForeignText.sanitize(problem));
         }
         foreignCluster = new Call(problem, services.runtime().nanoTime());
     }

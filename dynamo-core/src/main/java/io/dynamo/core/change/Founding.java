@@ -82,7 +82,7 @@ final class Founding {
             }
             if (!answer.probe().seeds().equals(seeds())) {
                 return "cluster.seeds = " + seeds() + " here, "
-                        + ForeignText.shown(answer.probe().seeds()) + " on node " + answer.id()
+                        + ForeignText.sanitize(answer.probe().seeds()) + " on node " + answer.id()
                         + ": a cluster is founded only by seeds that have the same";
             }
             List<String> differences = SharedSettings.differences(

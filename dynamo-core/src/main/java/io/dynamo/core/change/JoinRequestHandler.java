@@ -191,7 +191,7 @@ final class JoinRequestHandler {
         boolean isDue = now - refusedNanos >= REFUSAL_NANOS;
         if (isDue) {
             refusedNanos = now;
-            String shown = ForeignText.shown("the node at " + request.address() + " cannot join: " + why);
+            String shown = ForeignText.sanitize("the node at " + request.address() + " cannot join: " + why);
             LOG.warn("node {}: {}", services.id(), shown);
         }
         if (isDue || JoinProof.isOf(cluster, from, request.proof())) {

@@ -225,7 +225,7 @@ final class Paxos {
             LOG.warn(
                     "node {}: ignored a message of a vote: {}",
                     services.id(),
-                    ForeignText.shown(String.valueOf(e.getMessage())));
+                    ForeignText.sanitize(String.valueOf(e.getMessage())));
             return true;
         }
     }

@@ -14,7 +14,7 @@ public final class ForeignText {
     private ForeignText() {}
 
     /** Returns the text, shortened, with a question mark for each invisible character. */
-    public static String shown(String text) {
+    public static String sanitize(String text) {
         String start = text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "...";
         return INVISIBLE.matcher(start).replaceAll("?");
     }
@@ -27,7 +27,7 @@ public final class ForeignText {
     static String checked(String field, String text) {
         if (text.length() > CHARS_MAX || INVISIBLE.matcher(text).find()) {
             throw new IllegalArgumentException(
-                    field + " '" + shown(text) + "'; allowed: at most " + CHARS_MAX + " visible characters");
+                    field + " '" + sanitize(text) + "'; allowed: at most " + CHARS_MAX + " visible characters");
         }
         return text;
     }

@@ -65,7 +65,7 @@ final class MembershipCodec {
                                     in.getDataLost(),
                                     in.getRolledBack(),
                                     in.getRemoved(),
-                                    ForeignText.shown(in.getReason())),
+                                    ForeignText.sanitize(in.getReason())),
                             decode(in.getHandshake()),
                             in.getAnswered(),
                             in.getNumber())),
@@ -107,7 +107,7 @@ final class MembershipCodec {
                     in -> new ClusterStateMessage(
                             in.getCluster(),
                             in.getState().toByteArray(),
-                            ForeignText.shown(in.getRefusal()),
+                            ForeignText.sanitize(in.getRefusal()),
                             in.getProof().toByteArray())),
             Row.of(
                     MessageCase.BALLOT,

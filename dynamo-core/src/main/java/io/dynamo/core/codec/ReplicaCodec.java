@@ -151,7 +151,7 @@ final class ReplicaCodec {
                     Wire.Envelope::getRejection,
                     in -> new Rejection(
                             byNumber(REASONS, in.getReason(), Rejection.Reason.OTHER),
-                            ForeignText.shown(in.getDetail()))));
+                            ForeignText.sanitize(in.getDetail()))));
 
     private ReplicaCodec() {}
 

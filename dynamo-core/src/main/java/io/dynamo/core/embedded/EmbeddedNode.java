@@ -151,12 +151,12 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     /** Returns the counters of requests and background work. */
-    public NodeStats.Figures figures() {
-        return core.figures();
+    public NodeStats.Stats stats() {
+        return core.stats();
     }
 
     /** Returns the number of hints and missed writes, by target. */
-    public HintQuota.Figures hints() {
+    public HintQuota.Stats hints() {
         return core.hints();
     }
 
@@ -165,7 +165,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
      *
      * @return the figures by name, in dotted lower case
      */
-    public Map<String, Long> storageFigures() {
+    public Map<String, Long> storageStats() {
         return core.engine().statistics();
     }
 

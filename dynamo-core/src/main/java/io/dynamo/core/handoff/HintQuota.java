@@ -90,14 +90,14 @@ public final class HintQuota {
     }
 
     /** Returns a snapshot; its fields may be from slightly different moments. */
-    public Figures figures() {
+    public Stats stats() {
         SortedMap<String, Waiting> byTarget = new TreeMap<>();
         long count = 0;
         for (HintCounters lane : lanes) {
             count += lane.count();
             lane.addTo(byTarget);
         }
-        return new Figures(count, bytes.get(), refused.sum(), damaged.sum(), byTarget, missedWrites.missed());
+        return new Stats(count, bytes.get(), refused.sum(), damaged.sum(), byTarget, missedWrites.missed());
     }
 
     /**
@@ -110,13 +110,13 @@ public final class HintQuota {
      * @param byTarget the hints by the node they are for
      * @param missedWrites the writes that other owners missed
      */
-    public record Figures(
+    public record Stats(
             long count,
             long bytes,
             long refused,
             long damaged,
             Map<String, Waiting> byTarget,
-            MissedWriteFigures missedWrites) {
+            MissedWriteStats missedWrites) {
 
         /** Returns the hints for a node. */
         public Waiting waitingFor(String target) {
@@ -136,7 +136,7 @@ public final class HintQuota {
      * @param dropped the number of keys that were not recorded for lack of room, since the start
      * @param byTarget the number of keys by the node that missed them
      */
-    public record MissedWriteFigures(long bytes, long dropped, Map<String, Long> byTarget) {
+    public record MissedWriteStats(long bytes, long dropped, Map<String, Long> byTarget) {
 
         /** Returns the number of keys, counted once for each node that missed them. */
         public long count() {

@@ -53,9 +53,9 @@ final class MissedWrites {
         return count == null ? 0 : count.sum();
     }
 
-    HintQuota.MissedWriteFigures missed() {
+    HintQuota.MissedWriteStats missed() {
         SortedMap<String, Long> counts = new TreeMap<>();
         byTarget.forEach((target, count) -> counts.put(target, count.sum()));
-        return new HintQuota.MissedWriteFigures(bytes.get(), dropped.sum(), counts);
+        return new HintQuota.MissedWriteStats(bytes.get(), dropped.sum(), counts);
     }
 }

@@ -164,8 +164,8 @@ public final class NodeStats {
      *
      * @return a snapshot; not atomic over its fields
      */
-    public Figures figures() {
-        return new Figures(
+    public Stats stats() {
+        return new Stats(
                 reads.sum(),
                 writes.sum(),
                 failures.sum(),
@@ -185,7 +185,7 @@ public final class NodeStats {
                         exchangeRepairs.sum(),
                         lostPartitions.sum()),
                 suspicions.sum(),
-                buffer.figures());
+                buffer.stats());
     }
 
     /**
@@ -206,7 +206,7 @@ public final class NodeStats {
      * @param suspicions times a member was suspected because it did not answer
      * @param buffer acknowledged writes that are not yet in the engine
      */
-    public record Figures(
+    public record Stats(
             long reads,
             long writes,
             long failures,
@@ -221,7 +221,7 @@ public final class NodeStats {
             long handedOver,
             Exchanges exchanges,
             long suspicions,
-            WriteBuffer.Figures buffer) {}
+            WriteBuffer.Stats buffer) {}
 
     /**
      * Counters of anti-entropy exchanges.

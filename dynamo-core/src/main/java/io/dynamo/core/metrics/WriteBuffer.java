@@ -48,8 +48,8 @@ public final class WriteBuffer {
     }
 
     /** Returns a snapshot; its fields may be from slightly different moments. */
-    public Figures figures() {
-        return new Figures(waiting.get(), most.get(), lost.sum());
+    public Stats stats() {
+        return new Stats(waiting.get(), most.get(), lost.sum());
     }
 
     /**
@@ -59,5 +59,5 @@ public final class WriteBuffer {
      * @param most the highest number so far
      * @param lost the number of acknowledged writes whose commit failed
      */
-    public record Figures(int waiting, int most, long lost) {}
+    public record Stats(int waiting, int most, long lost) {}
 }

@@ -1,6 +1,6 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.membership.Membership;
+import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
@@ -28,14 +28,14 @@ final class DamageRepair {
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeServices services;
-    private final Membership membership;
+    private final MembershipService membership;
     private final NodeLanes lanes;
     // The engine's reports that are not dealt with. The rebuilt engine may report damage before the repair has ended.
     private final Queue<StorageException> found = new ConcurrentLinkedQueue<>();
     private volatile String remedy = "";
     private volatile BooleanSupplier isClosed = () -> false;
 
-    DamageRepair(NodeServices services, Membership membership, NodeLanes lanes) {
+    DamageRepair(NodeServices services, MembershipService membership, NodeLanes lanes) {
         this.services = services;
         this.membership = membership;
         this.lanes = lanes;

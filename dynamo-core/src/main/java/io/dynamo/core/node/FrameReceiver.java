@@ -73,7 +73,8 @@ final class FrameReceiver implements Transport.Receiver {
             }
             return null;
         } catch (IllegalArgumentException e) {
-            LOG.debug("node {}: dropped a malformed frame: {}", id, ForeignText.shown(String.valueOf(e.getMessage())));
+            LOG.debug(
+                    "node {}: dropped a malformed frame: {}", id, ForeignText.sanitize(String.valueOf(e.getMessage())));
             return null;
         }
     }
@@ -83,7 +84,7 @@ final class FrameReceiver implements Transport.Receiver {
             // Both prove that their sender knows the secret. An old backup may know none of the present members.
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
-            LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.shown(envelope.from()));
+            LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.sanitize(envelope.from()));
         } else {
             next.accept(envelope);
         }

@@ -23,7 +23,7 @@ import io.dynamo.core.events.EventLog;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.Links;
-import io.dynamo.core.membership.Membership;
+import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.metrics.RequestObserver;
 import io.dynamo.core.peer.Caller;
@@ -86,7 +86,7 @@ public final class NodeCore {
     private final NodeHealth health;
     private final DamageRepair damage;
     private final Host host;
-    private final Membership membership;
+    private final MembershipService membership;
     private final RequestFilter filter;
     private final StopReason problem;
     private volatile boolean isClosed;
@@ -124,7 +124,7 @@ public final class NodeCore {
                 limit,
                 restoreLimits,
                 actor -> membership().memberOf(Incarnation.tagOf(actor)));
-        this.membership = new Membership(services, links, lanes, state);
+        this.membership = new MembershipService(services, links, lanes, state);
         this.filter = new RequestFilter(services, membership);
         this.receiver = new FrameReceiver(id(), membership::isOther, this::receive);
         this.damage = new DamageRepair(services, membership, lanes);
@@ -498,8 +498,8 @@ public final class NodeCore {
     }
 
     /** Returns the counters of this node since its start. */
-    public NodeStats.Figures figures() {
-        return services.stats().figures();
+    public NodeStats.Stats stats() {
+        return services.stats().stats();
     }
 
     /** Reports each further request that this node coordinates. */
@@ -513,8 +513,8 @@ public final class NodeCore {
     }
 
     /** Returns the current number of hints and missed writes, by target. */
-    public HintQuota.Figures hints() {
-        return lanes.hints().figures();
+    public HintQuota.Stats hints() {
+        return lanes.hints().stats();
     }
 
     /** Returns for each member the number of partitions in which tombstones cannot be purged until it answers. */
@@ -544,7 +544,7 @@ public final class NodeCore {
     }
 
     /** Returns the members, and their states. */
-    public Membership membership() {
+    public MembershipService membership() {
         return membership;
     }
 

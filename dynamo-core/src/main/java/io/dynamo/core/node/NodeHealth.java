@@ -5,7 +5,7 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.handoff.HintQuota;
-import io.dynamo.core.membership.Membership;
+import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.ring.ClusterState;
@@ -20,13 +20,13 @@ import java.util.Optional;
 final class NodeHealth {
 
     private final NodeSettings settings;
-    private final Membership membership;
+    private final MembershipService membership;
     private final RecoveryState recovery;
     private final NodeLanes lanes;
     private final HintQuota hints;
     private final DamageRepair damage;
 
-    NodeHealth(NodeServices services, Membership membership, NodeLanes lanes, DamageRepair damage) {
+    NodeHealth(NodeServices services, MembershipService membership, NodeLanes lanes, DamageRepair damage) {
         this.damage = damage;
         this.settings = services.settings();
         this.membership = membership;
@@ -36,7 +36,7 @@ final class NodeHealth {
     }
 
     List<MemberStatus> members() {
-        HintQuota.Figures waiting = hints.figures();
+        HintQuota.Stats waiting = hints.stats();
         return membership.status().stream()
                 .map(member -> member.toBuilder()
                         .setHints(waiting.waitingFor(member.getId()).count())

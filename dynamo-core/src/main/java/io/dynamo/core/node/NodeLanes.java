@@ -220,7 +220,7 @@ final class NodeLanes implements Lanes {
     /** Returns the report on this node's background work that heartbeats carry. */
     Handshake.Background backgroundReport() {
         Handshake.Background advertised = throttle.advertised();
-        progressEvents.look(throttle.figures().share(), node.recovery().count(node.partitions()));
+        progressEvents.look(throttle.stats().share(), node.recovery().count(node.partitions()));
         return advertised;
     }
 
@@ -347,9 +347,9 @@ final class NodeLanes implements Lanes {
 
     /** Returns the progress of background work. */
     BackgroundWork backgroundWork() {
-        NodeStats.Figures done = node.stats().figures();
-        HintQuota.Figures waiting = hints.figures();
-        BackgroundThrottle.Figures pace = throttle.figures();
+        NodeStats.Stats done = node.stats().stats();
+        HintQuota.Stats waiting = hints.stats();
+        BackgroundThrottle.Stats pace = throttle.stats();
         return BackgroundWork.newBuilder()
                 .setRateFraction(pace.share())
                 .setP99Nanos(pace.p99Nanos())

@@ -1,6 +1,6 @@
 package io.dynamo.core.node;
 
-import io.dynamo.core.membership.Membership;
+import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.runtime.NodeServices;
@@ -17,10 +17,10 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
  */
 final class RequestFilter {
 
-    private final Membership membership;
+    private final MembershipService membership;
     private final NodeStats stats;
 
-    RequestFilter(NodeServices services, Membership membership) {
+    RequestFilter(NodeServices services, MembershipService membership) {
         this.membership = membership;
         this.stats = services.stats();
     }

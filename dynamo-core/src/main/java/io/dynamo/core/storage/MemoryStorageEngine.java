@@ -139,13 +139,12 @@ final class MemoryStorageEngine implements StorageEngine {
 
     @Override
     public Map<String, Long> statistics() {
-        Map<String, Long> figures = new LinkedHashMap<>();
-        figures.put(
-                "entries", entries.values().stream().mapToLong(LongAdder::sum).sum());
-        figures.put("records.estimated", entries(KeySpace.RECORDS).sum());
-        figures.put("bytes", bytes.get());
-        figures.put("bytes.max", bytesMax);
-        return figures;
+        Map<String, Long> stats = new LinkedHashMap<>();
+        stats.put("entries", entries.values().stream().mapToLong(LongAdder::sum).sum());
+        stats.put("records.estimated", entries(KeySpace.RECORDS).sum());
+        stats.put("bytes", bytes.get());
+        stats.put("bytes.max", bytesMax);
+        return stats;
     }
 
     @Override

@@ -168,11 +168,11 @@ class BackgroundThrottleTest {
     void baseline_afterFasterRequests_fallsGradually() {
         quiet(40 * MILLI);
         busy(1_000, 5 * MILLI);
-        assertThat(throttle.figures().baselineNanos()).as("one step").isBetween(34 * MILLI, 38 * MILLI);
+        assertThat(throttle.stats().baselineNanos()).as("one step").isBetween(34 * MILLI, 38 * MILLI);
         for (int i = 0; i < 40; i++) {
             busy(1_000, 5 * MILLI);
         }
-        assertThat(throttle.figures().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
+        assertThat(throttle.stats().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
     }
 
     /**
@@ -187,7 +187,7 @@ class BackgroundThrottleTest {
         busy(1_000, MILLI / 20);
         assertThat(busy(1_000, 60 * MILLI)).as("refused and repeated").isEqualTo(BackgroundThrottle.BEGIN);
         assertThat(busy(1_000, 5 * MILLI)).isEqualTo(BackgroundThrottle.BEGIN * 1.5);
-        assertThat(throttle.figures().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
+        assertThat(throttle.stats().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
         assertThat(busy(1_000, 5 * MILLI)).isEqualTo(BackgroundThrottle.BEGIN * 1.5 * 1.5);
     }
 
@@ -204,7 +204,7 @@ class BackgroundThrottleTest {
             throttle.advertised();
         }
         throttle.share();
-        assertThat(throttle.figures().baselineNanos()).isBetween(2 * MILLI, 3 * MILLI);
+        assertThat(throttle.stats().baselineNanos()).isBetween(2 * MILLI, 3 * MILLI);
     }
 
     @Test
@@ -250,9 +250,9 @@ class BackgroundThrottleTest {
         quiet(5 * MILLI);
         busy(1_000, 15 * MILLI);
         busy(1_000, 15 * MILLI);
-        assertThat(throttle.figures().share()).isEqualTo(BackgroundThrottle.BEGIN / 2);
-        assertThat(throttle.figures().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
-        assertThat(throttle.figures().p99Nanos()).isBetween(15 * MILLI, 16 * MILLI);
+        assertThat(throttle.stats().share()).isEqualTo(BackgroundThrottle.BEGIN / 2);
+        assertThat(throttle.stats().baselineNanos()).isBetween(5 * MILLI, 6 * MILLI);
+        assertThat(throttle.stats().p99Nanos()).isBetween(15 * MILLI, 16 * MILLI);
     }
 
     @Test
@@ -260,7 +260,7 @@ class BackgroundThrottleTest {
         wholeShare();
         other.background = new Handshake.Background(1.0 / 128, false);
         assertThat(throttle.share()).isEqualTo(1.0 / 128);
-        assertThat(throttle.figures().share()).isEqualTo(1.0 / 128);
+        assertThat(throttle.stats().share()).isEqualTo(1.0 / 128);
         other.background = new Handshake.Background(0, false);
         assertThat(throttle.share()).isEqualTo(BackgroundThrottle.SHARE_MIN);
         other.background = Handshake.Background.NONE;

@@ -41,7 +41,7 @@ class LocalClusterTest {
     void nodesInMemory_shareTheHeap() {
         try (LocalCluster cluster = DynamoNode.local(3)) {
             long all = cluster.nodes().stream()
-                    .mapToLong(node -> ((EmbeddedNode) node).storageFigures().getOrDefault("bytes.max", 0L))
+                    .mapToLong(node -> ((EmbeddedNode) node).storageStats().getOrDefault("bytes.max", 0L))
                     .sum();
             assertThat(all)
                     .isPositive()

@@ -88,8 +88,8 @@ class HintCountersTest {
                 count++;
             }
         }
-        assertThat(all.figures().bytes()).isEqualTo(bytes);
-        assertThat(all.figures().count()).isEqualTo(count);
+        assertThat(all.stats().bytes()).isEqualTo(bytes);
+        assertThat(all.stats().count()).isEqualTo(count);
     }
 
     @Test
@@ -104,7 +104,7 @@ class HintCountersTest {
         change(StoredKey.of("s", new byte[] {2}, PARTITIONS), StoredRecord.NONE, record(5_000, "b"), false);
         store.counts().roundEnds();
 
-        assertThat(all.figures().waitingFor("b")).isEqualTo(new HintQuota.Waiting(2, 100));
+        assertThat(all.stats().waitingFor("b")).isEqualTo(new HintQuota.Waiting(2, 100));
     }
 
     @Test
@@ -129,8 +129,8 @@ class HintCountersTest {
 
         assertThat(slices).as("in slices").isGreaterThan(2);
         assertCountedAsOnDisk();
-        assertThat(all.figures().byTarget().get("b").count()).isEqualTo(LEFT - slices);
-        assertThat(all.figures().byTarget().get("c").count()).isEqualTo(2L * slices);
+        assertThat(all.stats().byTarget().get("b").count()).isEqualTo(LEFT - slices);
+        assertThat(all.stats().byTarget().get("c").count()).isEqualTo(2L * slices);
     }
 
     /** A node that leaves the cluster waits for all its hints. */
@@ -138,7 +138,7 @@ class HintCountersTest {
     void uncountedHints_areAssumedToExist() {
         assertThat(all.mayHaveAny()).isFalse();
         leaveByAnEarlierRun();
-        assertThat(all.figures().count()).isZero();
+        assertThat(all.stats().count()).isZero();
         assertThat(all.mayHaveAny()).isTrue();
     }
 
@@ -148,14 +148,14 @@ class HintCountersTest {
         StoredKey young = StoredKey.of("s", new byte[] {2}, PARTITIONS);
         change(old, StoredRecord.NONE, record(100, "b"), false);
         change(young, StoredRecord.NONE, record(200, "b"), false);
-        assertThat(all.figures().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(2, 100));
+        assertThat(all.stats().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(2, 100));
 
         change(old, record(100, "b"), StoredRecord.NONE, false);
         store.counts().roundBegins();
         store.counts().met(record(200, "b"));
         store.counts().roundEnds();
 
-        assertThat(all.figures().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(1, 200));
+        assertThat(all.stats().byTarget().get("b")).isEqualTo(new HintQuota.Waiting(1, 200));
     }
 
     @Test
@@ -178,7 +178,7 @@ class HintCountersTest {
         delete.notifyFollowers();
         stage(bounded, other, StoredRecord.NONE, one, next);
 
-        assertThat(small.figures().bytes()).isEqualTo(HintCounters.size(other, one));
-        assertThat(small.figures().refused()).isEqualTo(1);
+        assertThat(small.stats().bytes()).isEqualTo(HintCounters.size(other, one));
+        assertThat(small.stats().refused()).isEqualTo(1);
     }
 }

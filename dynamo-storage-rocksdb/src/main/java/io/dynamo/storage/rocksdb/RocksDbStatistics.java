@@ -36,9 +36,9 @@ final class RocksDbStatistics {
 
     private RocksDbStatistics() {}
 
-    static void read(NativeDatabase database, Map<String, Long> figures) {
+    static void read(NativeDatabase database, Map<String, Long> stats) {
         for (TickerType ticker : TICKERS) {
-            figures.put(
+            stats.put(
                     ticker.name().toLowerCase(Locale.ROOT).replace('_', '.'),
                     database.statistics.getTickerCount(ticker));
         }
@@ -47,17 +47,17 @@ final class RocksDbStatistics {
             for (KeySpace space : KeySpace.values()) {
                 sum += property(database, space, name);
             }
-            figures.put(name.replace('-', '.'), sum);
+            stats.put(name.replace('-', '.'), sum);
         }
-        figures.put("records.estimated", property(database, KeySpace.RECORDS, "estimate-num-keys"));
-        figures.put(
+        stats.put("records.estimated", property(database, KeySpace.RECORDS, "estimate-num-keys"));
+        stats.put(
                 "bytes",
                 Stream.of("live.sst.files.size", "live.blob.file.size", "cur.size.all.mem.tables")
-                        .mapToLong(name -> figures.getOrDefault(name, 0L))
+                        .mapToLong(name -> stats.getOrDefault(name, 0L))
                         .sum());
-        figures.put("background.errors", property(database, KeySpace.META, "background-errors"));
-        figures.put("block.cache.bytes", database.cache.getUsage());
-        figures.put("sequence", database.db().getLatestSequenceNumber());
+        stats.put("background.errors", property(database, KeySpace.META, "background-errors"));
+        stats.put("block.cache.bytes", database.cache.getUsage());
+        stats.put("sequence", database.db().getLatestSequenceNumber());
     }
 
     /** Returns a property, or -1 if it cannot be read, because metrics must not cause failures. */

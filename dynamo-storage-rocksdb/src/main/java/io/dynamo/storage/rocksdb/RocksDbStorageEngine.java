@@ -216,21 +216,21 @@ final class RocksDbStorageEngine implements StorageEngine {
 
     @Override
     public Map<String, Long> statistics() {
-        Map<String, Long> figures = new LinkedHashMap<>();
+        Map<String, Long> stats = new LinkedHashMap<>();
         if (nativeCallGuard.enter()) {
             try {
-                RocksDbStatistics.read(database, figures);
+                RocksDbStatistics.read(database, stats);
             } finally {
                 nativeCallGuard.exit();
             }
         }
-        figures.put("commit.groups", committer.groups());
-        figures.put("commit.batches", committer.batches());
-        figures.put("commit.queued.bytes", committer.queuedBytes());
-        figures.put("reclaim.compactions", reclaimer.compactions());
-        figures.put("reclaim.failures", reclaimer.failures());
-        figures.put("failed", committer.hasFailed() ? 1L : 0L);
-        return figures;
+        stats.put("commit.groups", committer.groups());
+        stats.put("commit.batches", committer.batches());
+        stats.put("commit.queued.bytes", committer.queuedBytes());
+        stats.put("reclaim.compactions", reclaimer.compactions());
+        stats.put("reclaim.failures", reclaimer.failures());
+        stats.put("failed", committer.hasFailed() ? 1L : 0L);
+        return stats;
     }
 
     Reclaimer reclaimer() {

@@ -46,7 +46,7 @@ final class Admission {
         long bytes();
 
         /** Returns how long the call may wait. */
-        long patienceNanos();
+        long maxWaitNanos();
 
         /** Returns whether the client has given up. */
         boolean isCancelled();
@@ -89,7 +89,7 @@ final class Admission {
 
     /** Begins a call, or lets it wait. If too many wait, those with the least time left are refused. */
     void offer(Call call) {
-        if (call.patienceNanos() <= 0) {
+        if (call.maxWaitNanos() <= 0) {
             call.refuse();
         } else if (enter()) {
             call.begin();
@@ -151,7 +151,7 @@ final class Admission {
 
     /** Adds a waiting call, and returns those that lose their place. */
     private synchronized List<Call> enqueue(Call call) {
-        Waiting added = new Waiting(call, clock.getAsLong() + call.patienceNanos(), arrivals++);
+        Waiting added = new Waiting(call, clock.getAsLong() + call.maxWaitNanos(), arrivals++);
         NavigableSet<Waiting> own = turns.computeIfAbsent(call.connection(), connection -> new TreeSet<>(BY_END));
         own.add(added);
         waiting.add(added);

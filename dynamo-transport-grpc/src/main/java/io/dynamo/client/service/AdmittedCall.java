@@ -28,7 +28,7 @@ abstract class AdmittedCall implements Admission.Call {
     private static final Context.Key<Object> CONNECTION = Context.key("the caller's address");
 
     /** Well below the time for which a node accepts the id of a write. */
-    private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /** What gRPC holds for an open call, besides its request. */
     private static final int CALL_BYTES = 2 << 10;
@@ -94,8 +94,8 @@ abstract class AdmittedCall implements Admission.Call {
     }
 
     @Override
-    public final long patienceNanos() {
-        return Math.min(PATIENCE_NANOS_MAX, limitNanos / 4 * 3);
+    public final long maxWaitNanos() {
+        return Math.min(WAIT_NANOS_MAX, limitNanos / 4 * 3);
     }
 
     @Override

@@ -225,22 +225,22 @@ class AdmissionTest {
         due.forEach(Runnable::run);
     }
 
-    private Call offer(String connection, long patience, long bytes) {
-        Call call = new Call(connection, patience, bytes);
+    private Call offer(String connection, long maxWait, long bytes) {
+        Call call = new Call(connection, maxWait, bytes);
         admission.offer(call);
         return call;
     }
 
     private final class Call implements Admission.Call {
         private final String connection;
-        private final long patience;
+        private final long maxWait;
         private final long bytes;
         private final long arrived = now;
         private long begun;
 
-        Call(String connection, long patience, long bytes) {
+        Call(String connection, long maxWait, long bytes) {
             this.connection = connection;
-            this.patience = patience;
+            this.maxWait = maxWait;
             this.bytes = bytes;
         }
 
@@ -255,8 +255,8 @@ class AdmissionTest {
         }
 
         @Override
-        public long patienceNanos() {
-            return patience * MILLI;
+        public long maxWaitNanos() {
+            return maxWait * MILLI;
         }
 
         @Override

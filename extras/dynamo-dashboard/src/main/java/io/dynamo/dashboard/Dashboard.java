@@ -62,7 +62,7 @@ public final class Dashboard implements AutoCloseable {
         this.pages = new OpenPages(admin, Map.copyOf(settings.values));
         routes.add("GET", "/api/overview", call -> call.sendJson(overview.page()));
         try {
-            this.server = new WebServer(address, this::serve, NodeIds::shown);
+            this.server = new WebServer(address, this::serve, NodeIds::format);
         } catch (RuntimeException e) {
             pages.close();
             overview.close();

@@ -57,7 +57,7 @@ public final class Backup {
     private final Set<String> only = new TreeSet<>();
     private boolean mayDegrade;
     private boolean isFullSpeed;
-    private Duration patience = Duration.ofSeconds(30);
+    private Duration maxWait = Duration.ofSeconds(30);
     private Consumer<Progress> listener = progress -> {};
 
     /**
@@ -96,8 +96,8 @@ public final class Backup {
     }
 
     /** Sets how long to wait for a member that is down, as during a restart; by default 30 s. */
-    public Backup patience(Duration limit) {
-        patience = Pace.checked(limit);
+    public Backup maxWait(Duration limit) {
+        maxWait = Pace.checked(limit);
         return this;
     }
 
@@ -139,7 +139,7 @@ public final class Backup {
     /**
      * Writes the backup to a stream, and leaves it open. What a failed backup has written cannot be restored.
      *
-     * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #patience patience}
+     * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #maxWait maximum wait}
      * @throws IllegalArgumentException if the cluster lacks a store that was named
      * @throws IllegalStateException if a store is dropped before it is saved
      */
@@ -148,7 +148,7 @@ public final class Backup {
     }
 
     private final class Run {
-        private final Pace pace = new Pace(dynamo, patience, isFullSpeed);
+        private final Pace pace = new Pace(dynamo, maxWait, isFullSpeed);
         private Optional<Instant> completeBefore = Optional.empty();
         private long keys;
         private long total;
@@ -185,7 +185,7 @@ public final class Backup {
 
         /**
          * Finds the time before which every write is on an owner of its key, where a scan of all owners finds it
-         * (ADR 0049). That is the start of the backup, unless older hints outlast the patience.
+         * (ADR 0049). That is the start of the backup, unless older hints outlast the maximum wait.
          */
         private ClusterStatus awaitHints() throws IOException {
             Instant start = Instant.now();

@@ -22,7 +22,7 @@ final class Pace {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Dynamo dynamo;
-    private final Duration patience;
+    private final Duration maxWait;
     private final boolean isFullSpeed;
     private boolean isShared;
     private long wokeNanos = System.nanoTime();
@@ -31,18 +31,18 @@ final class Pace {
     private long failedNanos;
     private boolean isFailing;
 
-    Pace(Dynamo dynamo, Duration patience, boolean isFullSpeed) {
+    Pace(Dynamo dynamo, Duration maxWait, boolean isFullSpeed) {
         this.dynamo = dynamo;
-        this.patience = patience;
+        this.maxWait = maxWait;
         this.isFullSpeed = isFullSpeed;
         this.isShared = !isFullSpeed;
     }
 
-    static Duration checked(Duration patience) {
-        if (patience.isNegative()) {
-            throw new IllegalArgumentException("patience = " + patience + "; must not be negative");
+    static Duration checked(Duration maxWait) {
+        if (maxWait.isNegative()) {
+            throw new IllegalArgumentException("maxWait = " + maxWait + "; must not be negative");
         }
-        return patience;
+        return maxWait;
     }
 
     static boolean isRetryable(DynamoException failure) {
@@ -110,7 +110,7 @@ final class Pace {
     boolean awaitRetry() throws InterruptedIOException {
         failedNanos = isFailing ? failedNanos : System.nanoTime();
         isFailing = true;
-        if (Duration.ofNanos(System.nanoTime() - failedNanos).compareTo(patience) >= 0) {
+        if (Duration.ofNanos(System.nanoTime() - failedNanos).compareTo(maxWait) >= 0) {
             return false;
         }
         sleep(RETRY_NANOS);

@@ -80,7 +80,7 @@ public final class Restore {
     private boolean isDryRun;
     private boolean isHandMade;
     private boolean isFullSpeed;
-    private Duration patience = Duration.ofSeconds(30);
+    private Duration maxWait = Duration.ofSeconds(30);
     private Consumer<Progress> listener = progress -> {};
     private Consumer<String> problemListener = problem -> {};
     int hashesMax = 1 << 21;
@@ -178,8 +178,8 @@ public final class Restore {
     }
 
     /** Sets how long to repeat requests while the cluster is overloaded or has no quorum; by default 30 s. */
-    public Restore patience(Duration limit) {
-        patience = Pace.checked(limit);
+    public Restore maxWait(Duration limit) {
+        maxWait = Pace.checked(limit);
         return this;
     }
 
@@ -238,7 +238,7 @@ public final class Restore {
 
         Run(Dynamo dynamo) {
             this.dynamo = dynamo;
-            this.pace = new Pace(dynamo, patience, isFullSpeed);
+            this.pace = new Pace(dynamo, maxWait, isFullSpeed);
             this.limits = MembershipMapper.restoreLimits(pace.status());
         }
 

@@ -140,7 +140,7 @@ class BackupTest {
             fill(cluster.node("a"));
             Files.writeString(file, "old");
             cluster.kill("c");
-            Backup backup = Backup.of(cluster.node("a")).patience(Duration.ZERO);
+            Backup backup = Backup.of(cluster.node("a")).maxWait(Duration.ZERO);
 
             assertThatThrownBy(() -> backup.writeTo(file))
                     .isInstanceOf(UnavailableException.class)
@@ -166,7 +166,7 @@ class BackupTest {
                 }
             });
 
-            assertThatThrownBy(() -> backup.patience(Duration.ZERO).writeTo(out))
+            assertThatThrownBy(() -> backup.maxWait(Duration.ZERO).writeTo(out))
                     .isInstanceOf(UnavailableException.class);
             assertThatThrownBy(() -> Restore.from(file).into(cluster.node("a"))).hasMessageContaining("cut short");
         }
@@ -187,7 +187,7 @@ class BackupTest {
             CompletableFuture<?> caughtUp = restart(cluster, "c");
 
             Backup.Summary hurried =
-                    Backup.of(cluster.node("a")).patience(Duration.ofSeconds(1)).writeTo(file);
+                    Backup.of(cluster.node("a")).maxWait(Duration.ofSeconds(1)).writeTo(file);
             acknowledged
                     .values()
                     .removeIf(time -> !time.isBefore(hurried.completeBefore().orElseThrow()));

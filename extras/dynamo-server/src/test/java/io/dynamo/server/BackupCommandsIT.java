@@ -79,7 +79,7 @@ class BackupCommandsIT {
             try (DynamoClient client = DynamoClient.connect(
                     DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.max-response", "1MiB"))) {
                 assertThatThrownBy(
-                                () -> Backup.of(client).patience(Duration.ZERO).writeTo(new ByteArrayOutputStream()))
+                                () -> Backup.of(client).maxWait(Duration.ZERO).writeTo(new ByteArrayOutputStream()))
                         .hasMessageContainingAll("notes", "client.max-response = 1048576")
                         .hasMessageNotContaining("down");
                 assertThat(Restore.from(file).handMade().into(client).toString())

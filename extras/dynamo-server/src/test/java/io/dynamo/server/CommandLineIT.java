@@ -1,6 +1,6 @@
 package io.dynamo.server;
 
-import static io.dynamo.testkit.ChildProcess.PATIENCE;
+import static io.dynamo.testkit.ChildProcess.MAX_WAIT;
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -183,7 +183,7 @@ class CommandLineIT {
 
             assertThat(succeeded(three.run("abort"))).contains("c  127").doesNotContain("leaving");
 
-            assertThat(replaced).succeedsWithin(PATIENCE);
+            assertThat(replaced).succeedsWithin(MAX_WAIT);
             assertFailed(replaced.join(), 1, "abort");
         }
     }

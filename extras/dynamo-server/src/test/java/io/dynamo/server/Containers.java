@@ -165,7 +165,7 @@ final class Containers implements Cluster, AutoCloseable {
     private void start(Pod node) {
         node.withExposedPorts(PORT, HTTP_PORT)
                 .waitingFor(
-                        Wait.forLogMessage(".*" + DynamoJar.OPEN + "\\s*", 1).withStartupTimeout(ChildProcess.PATIENCE))
+                        Wait.forLogMessage(".*" + DynamoJar.OPEN + "\\s*", 1).withStartupTimeout(ChildProcess.MAX_WAIT))
                 .start();
         String http = node.getHost() + ":" + node.getMappedPort(HTTP_PORT);
         for (String probe : List.of("livenessProbe", "readinessProbe")) {

@@ -72,7 +72,7 @@ class DataCommandsIT {
         try (DynamoClient client = DynamoClient.connect(cluster.seed())) {
             Store<String> old = client.store("copy", Codec.utf8(), Reconciler.siblings());
             old.put("k", "x".repeat(500_000), Context.none());
-            long bytes = ((EmbeddedNode) node).storageFigures().get("bytes");
+            long bytes = ((EmbeddedNode) node).storageStats().get("bytes");
 
             assertThat(cluster.run("plan drop copy").out()).contains("Needs --force", "copy would lose all its keys");
             assertThat(cluster.run("drop copy").err()).contains("refused unless forced");
@@ -82,7 +82,7 @@ class DataCommandsIT {
             assertThat(dropped.out()).startsWith("Dropped store copy");
 
             assertFailed("scan copy", 3, "store copy does not exist");
-            assertThat(((EmbeddedNode) node).storageFigures().get("bytes")).isLessThan(bytes - 490_000);
+            assertThat(((EmbeddedNode) node).storageStats().get("bytes")).isLessThan(bytes - 490_000);
             assertThat(client.store("copy", Codec.utf8(), Reconciler.lastWriteWins())
                             .keys())
                     .isEmpty();

@@ -69,7 +69,7 @@ class SpringPageTest {
 
             SlowWriter writer = game.getBean(SlowWriter.class);
             CompletableFuture<HttpResponse<String>> running = visitor.begin(port, "/slow");
-            assertThat(writer.begun).succeedsWithin(ChildProcess.PATIENCE);
+            assertThat(writer.begun).succeedsWithin(ChildProcess.MAX_WAIT);
             new Thread(game::close).start();
             ChildProcess.patiently("the web server drains").until(() -> !accepts(port));
             writer.released.complete(null);

@@ -58,6 +58,6 @@ final class Visitor {
 
     private static HttpRequest.Builder request(int port, String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(ChildProcess.PATIENCE);
+                .timeout(ChildProcess.MAX_WAIT);
     }
 }

@@ -17,7 +17,7 @@ import org.awaitility.core.ConditionFactory;
 public class ChildProcess implements AutoCloseable {
 
     /** How long a test waits for anything that a process does, on a busy machine. */
-    public static final Duration PATIENCE = Duration.ofSeconds(90);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(90);
 
     private final Process process;
     private final Path output;
@@ -52,9 +52,9 @@ public class ChildProcess implements AutoCloseable {
         return wrapped;
     }
 
-    /** Begins a wait that lasts at most {@link #PATIENCE}. */
+    /** Begins a wait that lasts at most {@link #MAX_WAIT}. */
     public static ConditionFactory patiently(String awaited) {
-        return Awaitility.await(awaited).atMost(PATIENCE).pollInterval(Duration.ofMillis(20));
+        return Awaitility.await(awaited).atMost(MAX_WAIT).pollInterval(Duration.ofMillis(20));
     }
 
     /** Returns what the process has written so far, to standard output and standard error. */
@@ -78,10 +78,10 @@ public class ChildProcess implements AutoCloseable {
 
     /** Waits for the end of the process, and returns its exit code. */
     public final int exitCode() {
-        return exitCode(PATIENCE);
+        return exitCode(MAX_WAIT);
     }
 
-    /** Waits for the end of a process that may take longer than {@link #PATIENCE}. */
+    /** Waits for the end of a process that may take longer than {@link #MAX_WAIT}. */
     public final int exitCode(Duration limit) {
         assertThat(process.onExit()).as(this::output).succeedsWithin(limit);
         return process.exitValue();

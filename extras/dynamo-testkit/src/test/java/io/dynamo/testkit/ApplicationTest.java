@@ -71,7 +71,7 @@ class ApplicationTest {
             cluster.restart("b");
 
             assertThat(cluster.settle()).isTrue();
-            assertThat(cluster.core("b").figures().exchanges().lost())
+            assertThat(cluster.core("b").stats().exchanges().lost())
                     .as("seed %d", seed)
                     .isZero();
         }

@@ -39,7 +39,7 @@ final class ConvergencePhase {
     private static final Duration QUIET = Duration.ofSeconds(5);
     private static final Duration HANDOFF_LIMIT = Duration.ofSeconds(30);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
     private static final Codec<String> CODEC = Codec.utf8();
     private static final Reconciler<String> SIBLINGS = Reconciler.siblings();
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
@@ -214,14 +214,14 @@ final class ConvergencePhase {
         try {
             // Reads all N, because R and W may not overlap.
             ReadResult<String> before =
-                    cluster.await(store.get(key, Option.r(plan.profile().shape().n())), PATIENCE);
-            cluster.await(store.put(key, value, before.context()), PATIENCE);
-            ReadResult<String> result = cluster.await(store.get(key), PATIENCE);
+                    cluster.await(store.get(key, Option.r(plan.profile().shape().n())), MAX_WAIT);
+            cluster.await(store.put(key, value, before.context()), MAX_WAIT);
+            ReadResult<String> result = cluster.await(store.get(key), MAX_WAIT);
             SimulationProfile.Shape shape = plan.profile().shape();
             if (shape.r() + shape.w() > shape.n() && !result.siblings().contains(value)) {
                 checker.violated("HEAL " + storeName + "/" + key + ": node " + id + " does not read its own write");
             }
-            cluster.await(store.delete(key, result.context()), PATIENCE);
+            cluster.await(store.delete(key, result.context()), MAX_WAIT);
         } catch (RuntimeException e) {
             checker.violated(
                     "HEAL " + storeName + "/" + key + ": an operation on " + id + " failed: " + e.getMessage());
@@ -304,7 +304,7 @@ final class ConvergencePhase {
         CompletableFuture<CoordinatedRead> future =
                 core.get(storeOf(key), keyOf(key).getBytes(StandardCharsets.UTF_8), readPlan);
         try {
-            return cluster.await(future, PATIENCE).set();
+            return cluster.await(future, MAX_WAIT).set();
         } catch (RuntimeException e) {
             checker.violated("HEAL " + key + ": a read on " + id + " failed: " + e.getMessage());
             return null;

@@ -72,7 +72,7 @@ class LaneQueueTest {
             assertThat(cluster.network.sent(GetReplicaResponse.class))
                     .filteredOn(sent -> sent.from().equals("a"))
                     .hasSize(SENT - TURNED_AWAY);
-            assertThat(cluster.node("a").figures().shed()).isEqualTo(TURNED_AWAY);
+            assertThat(cluster.node("a").stats().shed()).isEqualTo(TURNED_AWAY);
         }
     }
 
@@ -91,7 +91,7 @@ class LaneQueueTest {
             assertThat(puts).allMatch(CompletableFuture::isDone);
             assertThat(puts).noneMatch(CompletableFuture::isCompletedExceptionally);
             assertThat(cluster.network.sent(Rejection.class)).isEmpty();
-            assertThat(cluster.node("a").figures().dropped()).isEqualTo(TURNED_AWAY);
+            assertThat(cluster.node("a").stats().dropped()).isEqualTo(TURNED_AWAY);
         }
     }
 
@@ -112,7 +112,7 @@ class LaneQueueTest {
             assertThat(puts).allMatch(CompletableFuture::isDone);
             assertThat(puts).noneMatch(CompletableFuture::isCompletedExceptionally);
             assertThat(cluster.network.sent(Rejection.class)).isEmpty();
-            assertThat(cluster.node(coordinator).figures().dropped()).isEqualTo(2 * SENT - (QUEUE - 1));
+            assertThat(cluster.node(coordinator).stats().dropped()).isEqualTo(2 * SENT - (QUEUE - 1));
             cluster.repair(key);
             assertThat(cluster.values("a", key)).hasSize(SENT);
         }
@@ -151,7 +151,7 @@ class LaneQueueTest {
 
             cluster.time.run(Duration.ofMillis(5));
             assertThat(result).isCompleted();
-            assertThat(cluster.node("a").figures().dropped()).isEqualTo(50 - (QUEUE + SENT - 1));
+            assertThat(cluster.node("a").stats().dropped()).isEqualTo(50 - (QUEUE + SENT - 1));
         }
     }
 
@@ -165,7 +165,7 @@ class LaneQueueTest {
 
             cluster.time.run(Duration.ofMillis(1_100));
 
-            assertThat(cluster.node("a").figures().dropped()).isPositive();
+            assertThat(cluster.node("a").stats().dropped()).isPositive();
             assertThat(cluster.node("a").health().missing()).isEmpty();
         }
     }

@@ -52,7 +52,7 @@ class OperationLimitTest {
             assertShedAtOnce(async.keys());
 
             assertThat(cluster.time.nowNanos()).as("nothing was waited for").isEqualTo(before);
-            assertThat(cluster.node("a").figures().shed()).isEqualTo(10);
+            assertThat(cluster.node("a").stats().shed()).isEqualTo(10);
             assertThat(puts).noneMatch(CompletableFuture::isDone);
         }
     }
@@ -171,7 +171,7 @@ class OperationLimitTest {
             assertShedAtOnce(puts.get(2));
             String coordinator =
                     cluster.network.sent(CoordinatePutRequest.class).get(0).to();
-            assertThat(cluster.node(coordinator).figures().shed()).isEqualTo(1);
+            assertThat(cluster.node(coordinator).stats().shed()).isEqualTo(1);
             assertShed("get", () -> cluster.text(coordinator).get("k"));
             cluster.time.run(TestCluster.SECOND);
             cluster.network.heal();
@@ -204,7 +204,7 @@ class OperationLimitTest {
             copy.run();
             cluster.time.run(Duration.ofMillis(10));
 
-            assertThat(cluster.node(coordinator).figures().shed()).isEqualTo(1);
+            assertThat(cluster.node(coordinator).stats().shed()).isEqualTo(1);
             assertThat(cluster.values(coordinator, key)).contains("one");
             assertThatThrownBy(put::join)
                     .cause()

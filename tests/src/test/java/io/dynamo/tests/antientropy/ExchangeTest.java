@@ -199,7 +199,7 @@ class ExchangeTest {
             assertThat(result.state()).isIn(State.GIVEN_UP, State.PARTIAL);
             cluster.network.lose(message -> message.is(CompareTreesRequest.class));
             assertThat(compare(cluster, "a", partition("one")).state()).isEqualTo(State.GIVEN_UP);
-            assertThat(cluster.node("a").figures().exchanges().givenUp()).isPositive();
+            assertThat(cluster.node("a").stats().exchanges().givenUp()).isPositive();
         }
     }
 
@@ -255,8 +255,8 @@ class ExchangeTest {
             cluster.time.run(Duration.ofSeconds(60));
 
             assertThat(cluster.values("a", "one")).containsExactly("x");
-            NodeStats.Figures a = cluster.node("a").figures();
-            NodeStats.Figures b = cluster.node("b").figures();
+            NodeStats.Stats a = cluster.node("a").stats();
+            NodeStats.Stats b = cluster.node("b").stats();
             assertThat(a.exchanges().count() + b.exchanges().count())
                     .as("two partitions, each compared every 10 s, ± a tenth, after a first wait")
                     .isBetween(8L, 14L);
@@ -322,8 +322,8 @@ class ExchangeTest {
             }
             cluster.time.run(LONG);
 
-            assertThat(cluster.node("a").figures().exchanges().repaired()
-                            + cluster.node("b").figures().exchanges().repaired())
+            assertThat(cluster.node("a").stats().exchanges().repaired()
+                            + cluster.node("b").stats().exchanges().repaired())
                     .as("a write on its way is no difference")
                     .isZero();
         }

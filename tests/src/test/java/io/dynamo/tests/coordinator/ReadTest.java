@@ -43,7 +43,7 @@ class ReadTest {
             cluster.time.run(TestCluster.SECOND);
 
             assertThat(cluster.held("c", "k")).isEqualTo(cluster.held("a", "k"));
-            assertThat(cluster.node("b").figures().repairs()).isEqualTo(1);
+            assertThat(cluster.node("b").stats().repairs()).isEqualTo(1);
         }
     }
 
@@ -87,7 +87,7 @@ class ReadTest {
                     .extracting(TestNetwork.Sent::to)
                     .containsExactlyInAnyOrder("b", "c");
             assertThat(cluster.held("c", "k")).isEqualTo(cluster.held("a", "k"));
-            assertThat(cluster.node("a").figures().repairs()).isEqualTo(1);
+            assertThat(cluster.node("a").stats().repairs()).isEqualTo(1);
         }
     }
 

@@ -14,7 +14,7 @@ import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
-import io.dynamo.core.metrics.NodeStats.Figures;
+import io.dynamo.core.metrics.NodeStats.Stats;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
@@ -67,7 +67,7 @@ class EventsAndCountersTest {
 
             Map<String, Long> all = new TreeMap<>();
             for (String id : NODES) {
-                Map<String, Long> counted = counted(cluster.node(id).figures());
+                Map<String, Long> counted = counted(cluster.node(id).stats());
                 assertThat(counted).as("counted and told by " + id).isEqualTo(told(id));
                 counted.forEach((thing, count) -> all.merge(thing, count, Long::sum));
             }
@@ -127,16 +127,16 @@ class EventsAndCountersTest {
         cluster.time.run(MINUTE);
     }
 
-    private static Map<String, Long> counted(Figures figures) {
+    private static Map<String, Long> counted(Stats stats) {
         Map<String, Long> counted = new TreeMap<>();
-        counted.put("reads", figures.reads());
-        counted.put("writes", figures.writes());
-        counted.put("failures", figures.failures());
-        counted.put("read repairs", figures.repairs());
-        counted.put("hints delivered", figures.handedOver());
-        counted.put("tombstones removed", figures.purged());
-        counted.put("keys repaired by comparisons", figures.exchanges().repaired());
-        counted.put("suspicions", figures.suspicions());
+        counted.put("reads", stats.reads());
+        counted.put("writes", stats.writes());
+        counted.put("failures", stats.failures());
+        counted.put("read repairs", stats.repairs());
+        counted.put("hints delivered", stats.handedOver());
+        counted.put("tombstones removed", stats.purged());
+        counted.put("keys repaired by comparisons", stats.exchanges().repaired());
+        counted.put("suspicions", stats.suspicions());
         return counted;
     }
 

@@ -53,7 +53,7 @@ class HandoffTest {
             assertThat(cluster.hints("d").count()).isZero();
             assertThat(cluster.hints("d").bytes()).isZero();
             assertThat(cluster.hints("d").byTarget().get("c").oldestMillis()).isZero();
-            assertThat(cluster.node("d").figures().handedOver()).isEqualTo(1);
+            assertThat(cluster.node("d").stats().handedOver()).isEqualTo(1);
         }
     }
 
@@ -220,9 +220,9 @@ class HandoffTest {
             cluster.link();
             cluster.time.run(Duration.ofSeconds(6));
 
-            assertThat(cluster.node("d").figures().handedOver()).isBetween(2L, 7L);
+            assertThat(cluster.node("d").stats().handedOver()).isBetween(2L, 7L);
             cluster.time.run(LATER);
-            assertThat(cluster.node("d").figures().handedOver()).isEqualTo(12);
+            assertThat(cluster.node("d").stats().handedOver()).isEqualTo(12);
             assertThat(holdsNothing(cluster, "d")).isTrue();
         }
     }

@@ -54,7 +54,7 @@ class MissedWritesTest {
             assertThat(cluster.values("c", "k")).as("at once").containsExactly("one");
             assertThat(missedWrites(cluster, "a", "c")).isZero();
             assertThat(cluster.hints("a").missedWrites().bytes()).isZero();
-            assertThat(cluster.node("a").figures().handedOver()).isEqualTo(1);
+            assertThat(cluster.node("a").stats().handedOver()).isEqualTo(1);
             assertThat(cluster.engine("a").entries(KeySpace.HINTS))
                     .as("only noted")
                     .isEmpty();

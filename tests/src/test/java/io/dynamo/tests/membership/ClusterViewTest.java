@@ -46,7 +46,7 @@ class ClusterViewTest {
             MemberStatus c = status(cluster, "a", "c");
             assertThat(c.getState()).isEqualTo(State.SUSPECTED);
             assertThat(c.getWhy()).startsWith("no answer for ").contains("probe");
-            assertThat(cluster.node("a").figures().suspicions()).isEqualTo(1);
+            assertThat(cluster.node("a").stats().suspicions()).isEqualTo(1);
             assertThat(status(cluster, "b", "c").getState()).as("b did not ask").isEqualTo(State.UP);
             assertThat(cluster.node("a").health().missing()).as("it is linked").isEmpty();
         }

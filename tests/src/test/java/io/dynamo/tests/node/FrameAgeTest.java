@@ -17,7 +17,7 @@ class FrameAgeTest {
     private static final Duration OLD = Duration.ofSeconds(21);
 
     private static long tooOld(TestCluster cluster, String node) {
-        return cluster.core(node).figures().tooOld();
+        return cluster.core(node).stats().tooOld();
     }
 
     /** Starts a cluster with a write in flight to c, and no other way for c to get it. */

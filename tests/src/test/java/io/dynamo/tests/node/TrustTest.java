@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.StoredClusterState;
-import io.dynamo.core.membership.Membership;
+import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
@@ -225,7 +225,7 @@ class TrustTest {
         cluster.time.run(Duration.ofMillis(20));
     }
 
-    private Membership a() {
+    private MembershipService a() {
         return cluster.core("a").membership();
     }
 }

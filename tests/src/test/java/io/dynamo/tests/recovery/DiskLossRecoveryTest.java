@@ -70,7 +70,7 @@ class DiskLossRecoveryTest {
             cluster.network.heal();
             catchUp(cluster, "a");
             assertThat(alone(cluster, "a", "k")).containsExactly("one");
-            assertThat(cluster.node("a").figures().exchanges().lost()).isZero();
+            assertThat(cluster.node("a").stats().exchanges().lost()).isZero();
         }
     }
 
@@ -81,7 +81,7 @@ class DiskLossRecoveryTest {
             for (String id : List.of("a", "b", "c")) {
                 assertThat(recoveryProgress(cluster, id)).isEmpty();
                 assertThat(cluster.node(id).health().ready()).isTrue();
-                assertThat(cluster.node(id).figures().exchanges().lost()).isZero();
+                assertThat(cluster.node(id).stats().exchanges().lost()).isZero();
             }
         }
     }
@@ -394,8 +394,8 @@ class DiskLossRecoveryTest {
 
             assertThat(alone(cluster, "a", "k")).containsExactly("one");
             assertThat(alone(cluster, "c", "k")).containsExactly("one");
-            assertThat(cluster.node("a").figures().exchanges().lost()).isZero();
-            assertThat(cluster.node("c").figures().exchanges().lost()).isZero();
+            assertThat(cluster.node("a").stats().exchanges().lost()).isZero();
+            assertThat(cluster.node("c").stats().exchanges().lost()).isZero();
         }
     }
 
@@ -443,7 +443,7 @@ class DiskLossRecoveryTest {
             catchUp(cluster, "a", "b", "c");
 
             long lost = List.of("a", "b", "c").stream()
-                    .mapToLong(id -> cluster.node(id).figures().exchanges().lost())
+                    .mapToLong(id -> cluster.node(id).stats().exchanges().lost())
                     .sum();
             assertThat(lost).as("each partition once at least").isGreaterThanOrEqualTo(8);
             assertThat(cluster.text("a").get("k", Option.r(3)).siblings()).containsExactly("two");
@@ -458,7 +458,7 @@ class DiskLossRecoveryTest {
             letIn(cluster, "a");
             catchUp(cluster, "a");
 
-            assertThat(cluster.node("a").figures().exchanges().lost()).isPositive();
+            assertThat(cluster.node("a").stats().exchanges().lost()).isPositive();
         }
     }
 

@@ -41,8 +41,8 @@ class WriteBufferTest {
         cluster.time.run(TestCluster.SECOND);
     }
 
-    private static WriteBuffer.Figures figures(TestCluster cluster) {
-        return cluster.core("a").figures().buffer();
+    private static WriteBuffer.Stats stats(TestCluster cluster) {
+        return cluster.core("a").stats().buffer();
     }
 
     @Test
@@ -52,10 +52,10 @@ class WriteBufferTest {
             cluster.text("a").put("k", "v", Context.none(), Option.w(3));
             assertThat(cluster.text("b").get("k", Option.r(3)).siblings()).containsExactly("v");
             assertThat(cluster.engine("a").entries(KeySpace.RECORDS)).isEmpty();
-            assertThat(figures(cluster).waiting()).isEqualTo(1);
+            assertThat(stats(cluster).waiting()).isEqualTo(1);
             release(cluster);
             assertThat(cluster.engine("a").entries(KeySpace.RECORDS)).hasSize(1);
-            assertThat(figures(cluster)).isEqualTo(new WriteBuffer.Figures(0, 1, 0));
+            assertThat(stats(cluster)).isEqualTo(new WriteBuffer.Stats(0, 1, 0));
         }
     }
 
@@ -67,7 +67,7 @@ class WriteBufferTest {
             cluster.text("a").put("k2", "v", Context.none());
             assertThatThrownBy(() -> cluster.text("a").put("k3", "v", Context.none(), SOON))
                     .isInstanceOf(QuorumException.class);
-            assertThat(figures(cluster).most()).isEqualTo(2);
+            assertThat(stats(cluster).most()).isEqualTo(2);
             release(cluster);
             cluster.text("a").put("k4", "v", Context.none(), SOON);
             assertThat(cluster.text("b").get("k3").siblings()).containsExactly("v");
@@ -109,7 +109,7 @@ class WriteBufferTest {
             cluster.text("a").put("k", "v", Context.none());
             cluster.engine("a").failHeldWrites();
             cluster.time.run(Duration.ofMillis(1));
-            assertThat(figures(cluster).lost()).isEqualTo(1);
+            assertThat(stats(cluster).lost()).isEqualTo(1);
             assertThat(cluster.node("a").health().problem()).isNotEmpty();
             release(cluster);
             assertThat(cluster.values("b", "k")).containsExactly("v");

@@ -236,7 +236,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the figures of a node's hints. */
-    public HintQuota.Figures hints(String id) {
+    public HintQuota.Stats hints(String id) {
         return running.get(id).core().hints();
     }
 

@@ -38,7 +38,7 @@ class ConsequencesTest extends GrowingCluster {
     }
 
     private long lostPartitions() {
-        return cluster.core("a").figures().exchanges().lost();
+        return cluster.core("a").stats().exchanges().lost();
     }
 
     @Test

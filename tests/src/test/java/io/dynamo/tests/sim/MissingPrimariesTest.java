@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Fallbacks answer in place of two primaries, but the request asks for primaries. */
 class MissingPrimariesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     @Test
     void unmetPrimaryQuorum_exceptionCountsOwners_andNamesTheOption() {
@@ -27,17 +27,17 @@ class MissingPrimariesTest {
                 new VirtualCluster(1, SimulationProfile.calm().with(new Shape(5, 3, 2, 2, 4, true, 0)));
         cluster.settle();
         List<String> owners = cluster.await(
-                        store(cluster, "a", "probe").put("k", "x", Context.none(), Option.w(3)), PATIENCE)
+                        store(cluster, "a", "probe").put("k", "x", Context.none(), Option.w(3)), MAX_WAIT)
                 .acknowledged();
         owners.subList(1, 3).forEach(cluster::crash);
-        cluster.run(PATIENCE);
+        cluster.run(MAX_WAIT);
         AsyncStore<String> store = store(cluster, owners.get(0), "s");
 
         QuorumException write = catchThrowableOfType(
                 QuorumException.class,
-                () -> cluster.await(store.put("k", "v", Context.none(), Option.pw(2)), PATIENCE));
+                () -> cluster.await(store.put("k", "v", Context.none(), Option.pw(2)), MAX_WAIT));
         QuorumException read = catchThrowableOfType(
-                QuorumException.class, () -> cluster.await(store.get("k", Option.pr(2)), PATIENCE));
+                QuorumException.class, () -> cluster.await(store.get("k", Option.pr(2)), MAX_WAIT));
 
         assertThat(List.of(write.required(), write.acknowledged())).containsExactly(2, 0);
         assertThat(List.of(read.required(), read.acknowledged())).containsExactly(2, 1);

@@ -47,7 +47,7 @@ class SimulatedClusterTest {
         cluster.pause("a", Duration.ofMillis(1_500));
         cluster.run(SOON);
         EmbeddedNode node = (EmbeddedNode) Objects.requireNonNull(cluster.node("a"));
-        assertThat(node.figures().suspicions()).isZero();
+        assertThat(node.stats().suspicions()).isZero();
     }
 
     @Test

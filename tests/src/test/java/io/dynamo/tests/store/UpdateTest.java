@@ -127,7 +127,7 @@ class UpdateTest {
                 });
 
                 assertThat(calls).hasValue(1);
-                assertThat(cluster.node("a").figures().failures())
+                assertThat(cluster.node("a").stats().failures())
                         .as("the first write")
                         .isOne();
                 assertThat(cluster.held("a", "carts", "k").context().vector())
@@ -165,7 +165,7 @@ class UpdateTest {
 
             assertThat(Duration.ofNanos(cluster.time.nowNanos() - from))
                     .isBetween(Duration.ofMillis(1_800), Duration.ofSeconds(2));
-            assertThat(cluster.node("a").figures().failures()).isBetween(5L, 10L);
+            assertThat(cluster.node("a").stats().failures()).isBetween(5L, 10L);
         }
     }
 
@@ -214,7 +214,7 @@ class UpdateTest {
                 return add("mine").apply(old);
             });
 
-            assertThat(cluster.node("a").figures().failures())
+            assertThat(cluster.node("a").stats().failures())
                     .as("it was unknown, and repeated")
                     .isOne();
             assertThat(calls).hasValue(1);

@@ -78,7 +78,7 @@ class PurgeTest {
             assertThat(holders(cluster, "k")).isEmpty();
             for (String node : ALL) {
                 assertThat(cluster.held(node, "k").isEmpty()).isTrue();
-                assertThat(cluster.core(node).figures().purged()).isEqualTo(1);
+                assertThat(cluster.core(node).stats().purged()).isEqualTo(1);
                 assertThat(cluster.core(node).purgeBlocked()).isEmpty();
             }
         }
@@ -300,7 +300,7 @@ class PurgeTest {
 
             assertThat(result.toCompletableFuture()).isDone();
             assertThat(holders(cluster, "k")).isEmpty();
-            assertThat(cluster.core(third).figures().purged()).isEqualTo(1);
+            assertThat(cluster.core(third).stats().purged()).isEqualTo(1);
         }
     }
 

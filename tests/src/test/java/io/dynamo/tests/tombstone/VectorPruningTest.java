@@ -69,7 +69,7 @@ class VectorPruningTest {
     }
 
     private static long pruned(TestCluster cluster, String node) {
-        return cluster.core(node).figures().pruned();
+        return cluster.core(node).stats().pruned();
     }
 
     private static String firstOwner(TestCluster cluster, String key) {
@@ -96,7 +96,7 @@ class VectorPruningTest {
                         .isEqualTo(cluster.held("a", "k").encoded());
                 assertThat(cluster.values(node, "k")).containsExactly("b5");
                 assertThat(pruned(cluster, node)).isEqualTo(1);
-                assertThat(cluster.core(node).figures().purged()).isZero();
+                assertThat(cluster.core(node).stats().purged()).isZero();
                 assertThat(cluster.core(node).purgeBlocked()).isEmpty();
             }
             cluster.network.forget();

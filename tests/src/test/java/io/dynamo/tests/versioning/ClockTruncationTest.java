@@ -226,7 +226,7 @@ class ClockTruncationTest {
 
             cluster.text("a").put("k", "last", result.context(), Option.w(3));
 
-            assertThat(cluster.node("a").figures().truncations()).isEqualTo(1);
+            assertThat(cluster.node("a").stats().truncations()).isEqualTo(1);
             for (String node : NODES) {
                 assertThat(cluster.values(node, "k")).as(node).containsExactly("last");
                 assertThat(entries(cluster, node)).as(node).isEqualTo(10);
@@ -269,7 +269,7 @@ class ClockTruncationTest {
             WriteResult result = cluster.text("a").put("k", "last", seen, Option.trace());
 
             assertThat(String.valueOf(result.trace())).contains("forgot 1 entries");
-            assertThat(cluster.node("a").figures().truncations()).isEqualTo(1);
+            assertThat(cluster.node("a").stats().truncations()).isEqualTo(1);
         }
     }
 

@@ -32,7 +32,7 @@ final class DashboardServer implements AutoCloseable {
                 .routes()
                 .add("GET", "/api/openapi.json", call -> call.send("application/json", FILES.read("openapi.json")));
         this.http = new WebServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::serve, NodeIds::shown);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::serve, NodeIds::format);
     }
 
     /** Starts the server. Closing it also closes the cluster. */

@@ -122,7 +122,7 @@ final class NodeCalls {
 
     private ProblemException silent() {
         return Problem.failed(
-                        503, "Node not running", "node " + NodeIds.shown(node) + " does not answer", Outcome.UNKNOWN)
+                        503, "Node not running", "node " + NodeIds.format(node) + " does not answer", Outcome.UNKNOWN)
                 .exception();
     }
 

@@ -37,7 +37,7 @@ class RandomUserIT extends PageFixture {
             "seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration PATIENCE = Duration.ofMillis(Tier.size(5_000, 150));
+    private static final Duration MAX_WAIT = Duration.ofMillis(Tier.size(5_000, 150));
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
@@ -70,7 +70,7 @@ class RandomUserIT extends PageFixture {
             List<String> problems = new ArrayList<>();
             for (int i = 1; i <= ACTIONS; i++) {
                 String action = "seed " + SEED + ", action " + i + " (" + user.act(i) + ")";
-                isIdle(page, PATIENCE);
+                isIdle(page, MAX_WAIT);
                 List<Object> wrong = new ArrayList<>((List<?>) page.evaluate("user.untrue(" + REDRAW.toMillis() + ")"));
                 wrong.addAll((List<?>) page.evaluate("user.overdue(" + FROZEN.toMillis() + ")"));
                 // The browser logs each refusal, but these are answers that the page explains.

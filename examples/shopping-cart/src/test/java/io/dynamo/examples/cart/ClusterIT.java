@@ -68,7 +68,7 @@ class ClusterIT {
         cluster.kill("b");
         cluster.kill("c");
         assertEveryWriteIsRefusedInTime(seen);
-        Awaitility.await().atMost(ServiceProcess.PATIENCE).untilAsserted(() -> {
+        Awaitility.await().atMost(ServiceProcess.MAX_WAIT).untilAsserted(() -> {
             Answer health = cluster.client("a").get("/health");
             assertThat(health.status()).isEqualTo(503);
             assertThat(health.json().path("missing")).hasSize(2);

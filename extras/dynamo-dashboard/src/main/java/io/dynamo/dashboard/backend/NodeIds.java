@@ -17,11 +17,11 @@ public final class NodeIds {
         return number < LETTERS ? Optional.of(String.valueOf((char) ('a' + number))) : Optional.empty();
     }
 
-    public static String shown(String id) {
+    public static String format(String id) {
         return id.length() == 1 ? id.toUpperCase(Locale.ROOT) : id;
     }
 
-    public static List<String> shown(Collection<String> ids) {
-        return ids.stream().map(NodeIds::shown).toList();
+    public static List<String> format(Collection<String> ids) {
+        return ids.stream().map(NodeIds::format).toList();
     }
 }

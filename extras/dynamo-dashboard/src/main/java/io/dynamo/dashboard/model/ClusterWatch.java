@@ -198,7 +198,7 @@ public final class ClusterWatch implements AutoCloseable {
                         members.map(now -> now.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
                         isMoving ? "The ring is changing" : change,
-                        backend.nextId().map(NodeIds::shown).orElse(""),
+                        backend.nextId().map(NodeIds::format).orElse(""),
                         number <= newsUntil ? news : "",
                         gossip.informed(),
                         initial),
@@ -250,7 +250,7 @@ public final class ClusterWatch implements AutoCloseable {
         Map<String, Long> kept = new TreeMap<>();
         Map<String, Long> missed = new TreeMap<>();
         for (MemberStatus member : view.map(NodeStatus::getMembersList).orElse(List.of())) {
-            String other = NodeIds.shown(member.getId());
+            String other = NodeIds.format(member.getId());
             if (member.getState() == MemberStatus.State.SELF) {
                 continue;
             }
@@ -263,19 +263,19 @@ public final class ClusterWatch implements AutoCloseable {
             }
         }
         if (view.isPresent()) {
-            hints.reported(NodeIds.shown(id), kept.keySet(), asked);
+            hints.reported(NodeIds.format(id), kept.keySet(), asked);
         }
-        if (gossip.isUninformed(NodeIds.shown(id))) {
+        if (gossip.isUninformed(NodeIds.format(id))) {
             backend.node(id)
                     .flatMap(node -> ask(() -> node.members().number()))
-                    .ifPresent(number -> gossip.knows(NodeIds.shown(id), number, asked));
+                    .ifPresent(number -> gossip.knows(NodeIds.format(id), number, asked));
         }
         int recovering = view.map(NodeStatus::getRecovery)
                 .map(RecoveryProgress::getPartitions)
                 .orElse(0);
         String unseen = view.isPresent() ? "" : backend.whyUnseen(id);
         return new ClusterOverview.Node(
-                NodeIds.shown(id),
+                NodeIds.format(id),
                 unseen.isEmpty()
                         ? view.isPresent()
                         : viewsOf(id, backend.ids()).anyMatch(status -> status.getState() == MemberStatus.State.UP),

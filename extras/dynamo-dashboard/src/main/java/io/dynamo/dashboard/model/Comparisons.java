@@ -38,8 +38,8 @@ public final class Comparisons {
 
     synchronized Result add(NodeEvent.ReplicasCompared event) {
         Result result = new Result(
-                NodeIds.shown(event.node()),
-                NodeIds.shown(event.with()),
+                NodeIds.format(event.node()),
+                NodeIds.format(event.with()),
                 event.partition(),
                 event.at().toEpochMilli(),
                 event.hashesCompared(),

@@ -101,8 +101,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         boolean isPassing = backend.reaches(stored.node(), stored.target());
         hints.stored(stored, isPassing);
         if (!isPassing && keys.isWatched(stored.key())) {
-            String holder = NodeIds.shown(stored.node());
-            String target = NodeIds.shown(stored.target());
+            String holder = NodeIds.format(stored.node());
+            String target = NodeIds.format(stored.target());
             log.add(Kind.REPAIR, holder + " keeps " + stored.key() + " for " + target, List.of(holder, target));
         }
     }
@@ -115,8 +115,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
             return;
         }
         if (hints.delivered(delivered) && keys.isWatched(delivered.key())) {
-            String holder = NodeIds.shown(delivered.node());
-            String target = NodeIds.shown(delivered.target());
+            String holder = NodeIds.format(delivered.node());
+            String target = NodeIds.format(delivered.target());
             journal.append(
                     "handoff",
                     new Delivered(
@@ -142,7 +142,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     }
 
     private void other(NodeEvent event) {
-        String node = NodeIds.shown(event.node());
+        String node = NodeIds.format(event.node());
         if (event instanceof NodeEvent.RecoveryChanged recovery) {
             int left = recovery.partitionsLeft();
             log.add(
@@ -156,7 +156,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.HintRefused refused
                 && store.equals(refused.store())
                 && keys.isWatched(refused.key())) {
-            String target = NodeIds.shown(refused.target());
+            String target = NodeIds.format(refused.target());
             log.add(
                     Kind.REPAIR,
                     node + " could not hand " + refused.key() + " over to " + target + ", and tries again later: "

@@ -53,16 +53,16 @@ public final class GossipNews {
 
     void add(NodeEvent.GossipRound event) {
         add(new Talk(
-                NodeIds.shown(event.node()),
-                NodeIds.shown(event.to()),
+                NodeIds.format(event.node()),
+                NodeIds.format(event.to()),
                 event.at().toEpochMilli(),
                 event.changed()));
     }
 
     synchronized void add(NodeEvent.ClusterChanged event) {
         Informed learner = new Informed(
-                NodeIds.shown(event.node()),
-                NodeIds.shown(event.learnedFrom()),
+                NodeIds.format(event.node()),
+                NodeIds.format(event.learnedFrom()),
                 event.at().toEpochMilli());
         if (isLast(event.number())) {
             informed.put(learner.node(), learner);

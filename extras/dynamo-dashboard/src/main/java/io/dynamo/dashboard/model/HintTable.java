@@ -44,7 +44,7 @@ public final class HintTable {
      *     for a reachable one is delivered within a moment, and is not shown
      */
     synchronized void stored(NodeEvent.HintStored event, boolean isPassing) {
-        Place place = new Place(NodeIds.shown(event.node()), NodeIds.shown(event.target()), event.key());
+        Place place = new Place(NodeIds.format(event.node()), NodeIds.format(event.target()), event.key());
         if (isPassing) {
             passing.add(place);
             if (passing.size() > KEPT_MAX) {
@@ -63,8 +63,8 @@ public final class HintTable {
 
     /** Removes a delivered hint. Returns whether the delivery should be shown. */
     synchronized boolean delivered(NodeEvent.HintDelivered event) {
-        String target = NodeIds.shown(event.target());
-        Place place = new Place(NodeIds.shown(event.node()), target, event.key());
+        String target = NodeIds.format(event.target());
+        Place place = new Place(NodeIds.format(event.node()), target, event.key());
         if (passing.remove(place)) {
             return false;
         }

@@ -173,7 +173,7 @@ public final class KeyHistory {
      */
     CompletableFuture<Version> written(String coordinator, @Nullable String value, String given, String got) {
         Write write = new Write(
-                NodeIds.shown(coordinator),
+                NodeIds.format(coordinator),
                 value == null ? null : Json.normalized(value),
                 seenBy.getOrDefault(given, List.of()),
                 got,
@@ -213,7 +213,7 @@ public final class KeyHistory {
 
     /** A node's counter starts again after a restart, so each incarnation gets a number. */
     private Version.Entry entry(ClockEntry entry) {
-        String node = NodeIds.shown(entry.node());
+        String node = NodeIds.format(entry.node());
         List<String> known = actors.computeIfAbsent(node, ignored -> new ArrayList<>());
         if (!known.contains(entry.actor())) {
             known.add(entry.actor());
@@ -266,7 +266,7 @@ public final class KeyHistory {
                     .filter(target -> !knows(target, dots))
                     .toList();
             if (record.hintFor().isEmpty() || !targets.isEmpty()) {
-                holdings.put(NodeIds.shown(node), new Holding(dots, old, NodeIds.shown(targets)));
+                holdings.put(NodeIds.format(node), new Holding(dots, old, NodeIds.format(targets)));
             }
         });
         return holdings;

@@ -62,10 +62,10 @@ public record RequestTrace(
             return new Step(
                     micros(message.at()),
                     micros(message.took()),
-                    NodeIds.shown(message.from()),
-                    NodeIds.shown(message.to()),
+                    NodeIds.format(message.from()),
+                    NodeIds.format(message.to()),
                     message.what().name().toLowerCase(Locale.ROOT),
-                    NodeIds.shown(hintFor),
+                    NodeIds.format(hintFor),
                     message.versions(),
                     message.lost());
         }
@@ -93,11 +93,11 @@ public record RequestTrace(
                 id,
                 done.operation().name().toLowerCase(Locale.ROOT),
                 done.key(),
-                NodeIds.shown(done.node()),
+                NodeIds.format(done.node()),
                 done.ok(),
                 done.problem(),
-                NodeIds.shown(trace.coordinator()),
-                NodeIds.shown(trace.preferenceList()),
+                NodeIds.format(trace.coordinator()),
+                NodeIds.format(trace.preferenceList()),
                 trace.n(),
                 trace.required(),
                 steps(messages),

@@ -36,7 +36,7 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
                 replicas.forEach((a, hash) -> replicas.tailMap(a).forEach((b, other) -> {
                     if (!hash.equals(other)) {
                         differing.add(partition);
-                        pairs.computeIfAbsent(NodeIds.shown(List.of(a, b)), any -> new ArrayList<>())
+                        pairs.computeIfAbsent(NodeIds.format(List.of(a, b)), any -> new ArrayList<>())
                                 .add(partition);
                     }
                 })));
@@ -47,7 +47,7 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
                         .map(pair ->
                                 new Pair(pair.getKey().get(0), pair.getKey().get(1), pair.getValue()))
                         .toList(),
-                NodeIds.shown(
+                NodeIds.format(
                         members.stream().filter(id -> !roots.containsKey(id)).toList()));
     }
 }

@@ -49,7 +49,8 @@ final class ViewChanges {
         if (changes.isEmpty()) {
             later.execute(this::flush);
         }
-        Change change = new Change(NodeIds.shown(event.node()), NodeIds.shown(event.member()), event.to() == State.UP);
+        Change change =
+                new Change(NodeIds.format(event.node()), NodeIds.format(event.member()), event.to() == State.UP);
         if (!changes.contains(change)) {
             changes.add(change);
         }

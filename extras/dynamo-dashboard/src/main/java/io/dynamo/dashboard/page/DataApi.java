@@ -120,8 +120,8 @@ public final class DataApi {
         Optional<RequestTrace> trace = done.trace();
         return new Read(
                 key,
-                trace.map(RequestTrace::coordinator).orElseGet(() -> NodeIds.shown(entry)),
-                NodeIds.shown(place.preferenceList().subList(0, place.n())),
+                trace.map(RequestTrace::coordinator).orElseGet(() -> NodeIds.format(entry)),
+                NodeIds.format(place.preferenceList().subList(0, place.n())),
                 trace.map(RequestTrace::replicas).orElse(List.of()),
                 ring.config().r(),
                 siblings,
@@ -168,7 +168,7 @@ public final class DataApi {
     }
 
     public static ProblemException notRunning(String id) {
-        return Problem.of(503, "Node not running", "node " + NodeIds.shown(id) + " is down")
+        return Problem.of(503, "Node not running", "node " + NodeIds.format(id) + " is down")
                 .exception();
     }
 

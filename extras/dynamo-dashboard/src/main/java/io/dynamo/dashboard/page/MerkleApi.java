@@ -127,8 +127,8 @@ final class MerkleApi {
 
     private Pair pair(String a, String b, Map<String, KeyHistory.Holding> holdings) {
         boolean bothRun = backend.node(a).isPresent() && backend.node(b).isPresent();
-        String one = NodeIds.shown(a);
-        String other = NodeIds.shown(b);
+        String one = NodeIds.format(a);
+        String other = NodeIds.format(b);
         return new Pair(one, other, bothRun ? versions(holdings.get(one)).equals(versions(holdings.get(other))) : null);
     }
 

@@ -61,16 +61,16 @@ public final class RingApi {
     Object ring(HttpCall call) {
         ClusterWatch.Layout layout = watch.layout().orElseThrow(ClusterBackend::noNodeRunning);
         Placement placement = layout.placement();
-        List<String> owners = NodeIds.shown(placement.owners());
+        List<String> owners = NodeIds.format(placement.owners());
         List<String> next = after(owners, layout.members().moves());
-        return new RingView(placement.partitions(), NodeIds.shown(placement.members()), owners, next);
+        return new RingView(placement.partitions(), NodeIds.format(placement.members()), owners, next);
     }
 
     /** {@code GET /api/ring/key/{key}}. */
     Object key(HttpCall call) {
         String key = Input.key(call);
         PlacedKey place = place(key);
-        List<String> list = NodeIds.shown(place.preferenceList());
+        List<String> list = NodeIds.format(place.preferenceList());
         return new Place(key, place.position(), turn(place), place.partition(), list, list.subList(0, place.n()));
     }
 
@@ -86,7 +86,8 @@ public final class RingApi {
     /** Returns the owner of each partition after these moves. */
     public static List<String> after(List<String> owners, List<Move> moves) {
         List<String> next = new ArrayList<>(owners);
-        moves.forEach(move -> next.set(move.partition(), NodeIds.shown(move.to().get(0))));
+        moves.forEach(
+                move -> next.set(move.partition(), NodeIds.format(move.to().get(0))));
         return next;
     }
 
@@ -127,6 +128,6 @@ public final class RingApi {
     }
 
     public String knownIds() {
-        return String.join(", ", NodeIds.shown(backend.ids()));
+        return String.join(", ", NodeIds.format(backend.ids()));
     }
 }

@@ -142,7 +142,7 @@ public final class SimulatedMachine {
         NodeCore core = run == null ? null : run.core;
         bufferedMost = core == null
                 ? bufferedMost
-                : Math.max(bufferedMost, core.figures().buffer().most());
+                : Math.max(bufferedMost, core.stats().buffer().most());
         String problem = core == null ? "" : core.health().problem();
         if (problem.startsWith(StopReason.BROKEN)) {
             brokenInvariants.add("node " + member.id() + ": " + problem);

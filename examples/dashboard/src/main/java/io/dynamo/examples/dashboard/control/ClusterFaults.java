@@ -165,8 +165,8 @@ public final class ClusterFaults implements AutoCloseable {
     public List<Link> links() {
         List<Link> links = new ArrayList<>();
         faults.forEach((direction, fault) -> links.add(new Link(
-                NodeIds.shown(direction.from()),
-                NodeIds.shown(direction.to()),
+                NodeIds.format(direction.from()),
+                NodeIds.format(direction.to()),
                 fault.isCut(),
                 fault.delay().toMillis(),
                 fault.loss())));

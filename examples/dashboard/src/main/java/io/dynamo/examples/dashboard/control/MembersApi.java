@@ -104,7 +104,7 @@ final class MembersApi implements AutoCloseable {
         List<Move> moves = ring.ofTheStore(
                 admin(change.node()).plan(change).toCompletableFuture().join());
         List<String> before =
-                NodeIds.shown(backend.anyNode().inspect().placement().owners());
+                NodeIds.format(backend.anyNode().inspect().placement().owners());
         List<String> after = RingApi.after(before, moves);
         Map<List<String>, Integer> counts = new TreeMap<>(Comparator.comparing(List::toString));
         int copies = 0;
@@ -119,7 +119,7 @@ final class MembersApi implements AutoCloseable {
         }
         List<Moved> moved = new ArrayList<>();
         counts.forEach((fromTo, count) -> moved.add(new Moved(fromTo.get(0), fromTo.get(1), count)));
-        return new Plan(NodeIds.shown(change.node()), moved, copies, after, change.kind() == MemberChange.Kind.REMOVE);
+        return new Plan(NodeIds.format(change.node()), moved, copies, after, change.kind() == MemberChange.Kind.REMOVE);
     }
 
     private static ProblemException conflict(String detail) {

@@ -126,8 +126,8 @@ final class WritesApi {
         return new Written(
                 key,
                 true,
-                NodeIds.shown(result.coordinator()),
-                NodeIds.shown(place.preferenceList().subList(0, place.n())),
+                NodeIds.format(result.coordinator()),
+                NodeIds.format(place.preferenceList().subList(0, place.n())),
                 replicas,
                 Math.max(result.acknowledged().size(), (int)
                         replicas.stream().filter(RequestTrace.Replica::ok).count()),

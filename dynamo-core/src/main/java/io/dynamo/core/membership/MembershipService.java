@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread: any; handshakes are confined to the control lane.
  */
-public final class Membership {
+public final class MembershipService {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     // A linked member gets a heartbeat every fifth round; three without an answer end the link.
     private static final int ROUNDS_PER_HEARTBEAT = 5;
@@ -84,7 +84,7 @@ public final class Membership {
     private volatile Consumer<Peer> onLinked = peer -> {};
 
     /** Starts with the stored cluster state, and without a link to any of its members. */
-    public Membership(NodeServices services, Links all, Lanes lanes, ClusterState state) {
+    public MembershipService(NodeServices services, Links all, Lanes lanes, ClusterState state) {
         this.services = services;
         // Not derived from the incarnation, which every context token shows to clients: the incarnation id is known to
         // members only. Never 0, which stands for "no handshake yet".
@@ -362,7 +362,7 @@ public final class Membership {
         if (!(sent instanceof Handshake theirs) || theirs.cluster().equals(states.cluster())) {
             return false;
         }
-        String why = "node " + link + " of cluster " + ForeignText.shown(theirs.cluster())
+        String why = "node " + link + " of cluster " + ForeignText.sanitize(theirs.cluster())
                 + " has answered, but this is " + states.cluster();
         if (message instanceof Handshake) {
             link.answer(
