@@ -55,7 +55,21 @@ public record LocalRecord(
      *
      * @param writtenBy the write that created it
      * @param writtenAt when it was written, by the clock of its coordinator
-     * @param value the encoded value; empty for a tombstone
+     * @param value the encoded value; empty for a tombstone, or if it is withheld
+     * @param withheldBytes the size of a value that was not sent to a console; always empty in the node's own process
      */
-    public record LocalVersion(ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value) {}
+    public record LocalVersion(
+            ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value, Optional<Integer> withheldBytes) {
+
+        /**
+         * Creates a version whose value is not withheld.
+         *
+         * @param writtenBy the write that created it
+         * @param writtenAt when it was written
+         * @param value the encoded value; empty for a tombstone
+         */
+        public LocalVersion(ClockEntry writtenBy, Instant writtenAt, Optional<byte[]> value) {
+            this(writtenBy, writtenAt, value, Optional.empty());
+        }
+    }
 }

@@ -165,6 +165,7 @@ public final class EventMapper {
                     .setWrittenBy(dot(version.writtenBy()))
                     .setWrittenMillis(version.writtenAt().toEpochMilli());
             version.value().map(UnsafeByteOperations::unsafeWrap).ifPresent(added::setValue);
+            version.withheldBytes().ifPresent(added::setWithheldBytes);
         }
         return out;
     }
@@ -181,7 +182,8 @@ public final class EventMapper {
 
     private static LocalVersion version(Event.Version in) {
         Optional<byte[]> value = in.hasValue() ? Optional.of(in.getValue().toByteArray()) : Optional.empty();
-        return new LocalVersion(entry(in.getWrittenBy()), Instant.ofEpochMilli(in.getWrittenMillis()), value);
+        Optional<Integer> withheld = in.hasWithheldBytes() ? Optional.of(in.getWithheldBytes()) : Optional.empty();
+        return new LocalVersion(entry(in.getWrittenBy()), Instant.ofEpochMilli(in.getWrittenMillis()), value, withheld);
     }
 
     private static Event.Dot.Builder dot(ClockEntry entry) {

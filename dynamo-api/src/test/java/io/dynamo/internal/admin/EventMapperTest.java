@@ -56,7 +56,7 @@ class EventMapperTest {
             case "String" -> "Zoë" + ++samples;
             case "byte[]" -> new byte[] {0, -1};
             case "boolean" -> true;
-            case "int" -> 7;
+            case "int", "Integer" -> 7;
             case "long" -> Long.MAX_VALUE - ++samples;
             case "double" -> 0.1;
             case "Instant" -> Instant.ofEpochMilli(++samples);

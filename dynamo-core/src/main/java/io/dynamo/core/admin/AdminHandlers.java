@@ -171,8 +171,12 @@ final class AdminHandlers {
         return store.get(request.getGet(), RequestOptions.NONE, timeoutNanos).thenAccept(read -> {
             out.setContext(read.context().toToken());
             for (var sibling : read.values()) {
-                ByteString value = UnsafeByteOperations.unsafeWrap(sibling.value());
-                out.addValues(EventFeed.valueOrSize(value, read.values().size(), request.getWithValues()));
+                byte[] value = sibling.value();
+                if (EventFeed.isWithheld(value.length, read.values().size(), request.getWithValues())) {
+                    out.addWithheldBytes(value.length);
+                } else {
+                    out.addValues(UnsafeByteOperations.unsafeWrap(value));
+                }
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.dynamo.core.admin;
 
-import com.google.protobuf.ByteString;
 import io.dynamo.api.inspect.EventSubscription;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.api.inspect.NodeEvent.EventsLost;
@@ -77,8 +76,9 @@ final class EventFeed {
         int siblings = event.getRecordChanged().getVersionsCount();
         for (int i = 0; i < siblings; i++) {
             Event.Version.Builder version = out.getRecordChangedBuilder().getVersionsBuilder(i);
-            if (version.hasValue()) {
-                version.setValue(valueOrSize(version.getValue(), siblings, withValues));
+            int size = version.getValue().size();
+            if (version.hasValue() && isWithheld(size, siblings, withValues)) {
+                version.clearValue().setWithheldBytes(size);
             }
         }
         return out.build();
@@ -96,11 +96,9 @@ final class EventFeed {
         return out.build();
     }
 
-    /** Returns one of a key's values, or its size in words. */
-    static ByteString valueOrSize(ByteString value, int siblings, boolean withValues) {
-        return withValues && value.size() <= VALUE_BYTES_MAX / siblings
-                ? value
-                : ByteString.copyFromUtf8("(" + value.size() + " bytes)");
+    /** Returns whether only the size of one of a key's values is sent. */
+    static boolean isWithheld(int size, int siblings, boolean withValues) {
+        return !withValues || size > VALUE_BYTES_MAX / siblings;
     }
 
     /** Returns the next batch, or the last one again if that has not arrived. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.api.inspect.NodeEvent.EventsLost;
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
 import io.dynamo.api.inspect.NodeEvent.ReplicasCompared;
@@ -60,16 +61,9 @@ class EventFeedTest {
                 .toList();
     }
 
-    private static String lastValue(Batch batch) {
+    private static LocalVersion lastVersion(Batch batch) {
         List<RecordChanged> changes = all(batch, RecordChanged.class);
-        return new String(
-                changes.get(changes.size() - 1)
-                        .record()
-                        .versions()
-                        .get(0)
-                        .value()
-                        .orElseThrow(),
-                StandardCharsets.UTF_8);
+        return changes.get(changes.size() - 1).record().versions().get(0);
     }
 
     @Test
@@ -103,7 +97,9 @@ class EventFeedTest {
         put("k", "x".repeat(100_000), Context.none());
         fetch(1);
 
-        assertThat(lastValue(fetch(1))).isEqualTo("(100000 bytes)");
+        LocalVersion large = lastVersion(fetch(1));
+        assertThat(large.value()).isEmpty();
+        assertThat(large.withheldBytes()).contains(100_000);
         assertThat(all(fetch(2), RecordChanged.class)).isEmpty();
     }
 
@@ -118,7 +114,9 @@ class EventFeedTest {
         Batch full = fetch(1);
         assertThat(full.getSerializedSize()).isBetween(128 << 10, 140 << 10);
         assertThat(all(full, EventsLost.class)).singleElement().matches(lost -> lost.count() >= 37);
-        assertThat(lastValue(fetch(2))).startsWith("49x");
+        assertThat(lastVersion(fetch(2)).value().orElseThrow())
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("49x");
     }
 
     @Test

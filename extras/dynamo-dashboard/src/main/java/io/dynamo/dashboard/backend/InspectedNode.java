@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Reads from a member of a real cluster by sending it requests. It changes nothing.
@@ -49,12 +50,9 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
     @Override
     public Found get(String key) {
         AdminResponse.Siblings read = answer(cluster.request().setGet(key)).getGet();
-        return new Found(
-                read.getValuesList().stream()
-                        .map(ByteString::toByteArray)
-                        .map(cluster::text)
-                        .toList(),
-                Context.fromToken(read.getContext()));
+        Stream<String> values = read.getValuesList().stream().map(value -> cluster.text(value.toByteArray()));
+        Stream<String> sizes = read.getWithheldBytesList().stream().map(ShownValues::size);
+        return new Found(Stream.concat(values, sizes).toList(), Context.fromToken(read.getContext()));
     }
 
     @Override

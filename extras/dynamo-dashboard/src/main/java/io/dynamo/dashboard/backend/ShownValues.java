@@ -16,9 +16,6 @@ public final class ShownValues {
     private static final Optional<JsonDocuments> DOCUMENTS =
             ServiceLoader.load(JsonDocuments.class).findFirst();
 
-    /** What a node sends in place of a value that is large or must not be shown. */
-    private static final Pattern SIZE = Pattern.compile("\\(\\d+ bytes\\)");
-
     private static final Pattern BINARY = Pattern.compile("[\\x{FFFD}\\p{Cntrl}&&\\S]");
 
     private ShownValues() {}
@@ -33,19 +30,19 @@ public final class ShownValues {
 
     /** Shows values as the JSON of an object that the application makes of them. */
     public static <V> Function<byte[], String> of(Codec<V> codec, Function<? super V, ?> shown) {
-        return value -> {
-            String text = new String(value, StandardCharsets.UTF_8);
-            return SIZE.matcher(text).matches()
-                    ? text
-                    : orSize(value, bytes -> Json.write(shown.apply(codec.decode(bytes))));
-        };
+        return value -> orSize(value, bytes -> Json.write(shown.apply(codec.decode(bytes))));
+    }
+
+    /** Describes a value by its size alone. */
+    public static String size(int bytes) {
+        return "(" + bytes + " bytes)";
     }
 
     private static String orSize(byte[] value, Function<byte[], String> text) {
         try {
             return text.apply(value);
         } catch (RuntimeException notDecoded) {
-            return "(" + value.length + " bytes)";
+            return size(value.length);
         }
     }
 }

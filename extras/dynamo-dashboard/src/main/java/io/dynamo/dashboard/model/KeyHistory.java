@@ -4,6 +4,7 @@ import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.backend.ShownValues;
 import io.dynamo.dashboard.http.Json;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,7 +127,11 @@ public final class KeyHistory {
         return new Version(
                 dot(version.writtenBy()),
                 "v" + ++count,
-                version.value().map(text).map(Json::normalized).orElse(null),
+                version.value()
+                        .map(text)
+                        .or(() -> version.withheldBytes().map(ShownValues::size))
+                        .map(Json::normalized)
+                        .orElse(null),
                 dot.node(),
                 dot,
                 seen,
