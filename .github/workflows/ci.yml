@@ -12,6 +12,12 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        script: >-
+          ${{ fromJSON(github.event_name != 'schedule' && '["run"]' || '["setup && .ci/check-release", "nightly library",
+          "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples"]') }}
     runs-on: ubuntu-latest
     # The scripts install Debian's packages, and start a container engine of their own.
     container:
@@ -26,10 +32,4 @@ jobs:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates git procps
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: .ci/check-release
-      - if: github.event_name == 'schedule'
-        run: |
-          . .ci/engine
-          mvn -B -ntp verify -Pnightly
+      - run: .ci/${{ matrix.script }}

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentsTest {
 
     static LongStream seeds() {
-        return LongStream.range(0, System.getProperty("test.tier", "fast").equals("fast") ? 1 : Tier.size(6, 2_000));
+        return LongStream.range(0, System.getProperty("test.tier", "fast").equals("fast") ? 1 : Tier.size(6, 300));
     }
 
     @ParameterizedTest

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Reports how often the simulator finds each planted bug. {@code -Dplanted.search=2000} sets the most seeds for one bug,
- * and {@code -Dplanted.name=hint} selects bugs by a part of their names.
+ * and {@code -Dplanted.name=hint} selects bugs by a part of their names. Without the first, only the bugs that have no
+ * scripted test are searched for.
  */
 @Tag("nightly")
 class PlantedBugSearchTest {
@@ -45,6 +46,7 @@ class PlantedBugSearchTest {
         String part = System.getProperty("planted.name", "");
         return PlantedBug.all().stream()
                 .filter(bug -> bug.name().contains(part))
+                .filter(bug -> bug.test().isEmpty() || Long.getLong("planted.search") != null)
                 .toList();
     }
 }

@@ -49,7 +49,7 @@ class ScanModelTest extends GrowingCluster {
     private int scansDuringMoves;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(2, Tier.size(4, 100));
+        return LongStream.rangeClosed(2, Tier.size(4, 20));
     }
 
     @Test

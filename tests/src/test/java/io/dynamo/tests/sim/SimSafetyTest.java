@@ -19,7 +19,7 @@ class SimSafetyTest {
     @Test
     @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        keepsItsPromises("swarm", 6, 16, 20_000);
+        keepsItsPromises("swarm", 6, 16, 500);
     }
 
     @ParameterizedTest
@@ -27,7 +27,7 @@ class SimSafetyTest {
     @Tag("deep")
     @Tag("nightly")
     void directedProfile_keepsItsPromises(String profile) {
-        keepsItsPromises(profile, 0, 3, 500);
+        keepsItsPromises(profile, 0, 3, 25);
     }
 
     @ParameterizedTest

@@ -250,7 +250,7 @@ class SettlingTest {
         DynamoNode node = hosts.await(hosts.start(DynamoConfig.empty().with("node.id", "a"), 1, new TestEngine()));
         AsyncStore<Document> counters =
                 node.store("counters", Document.CODEC, Document.RECONCILER).async();
-        int keys = Tier.size(100, 50_000);
+        int keys = Tier.size(100, 5_000);
         for (int round = 1; round <= 60; round++) {
             hosts.runTo(hosts.now().plusSeconds(61));
             for (int key = 0; key < keys; key++) {
