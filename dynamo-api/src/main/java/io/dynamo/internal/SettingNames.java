@@ -1,9 +1,6 @@
 package io.dynamo.internal;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.dynamo.spi.SettingDeclaration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +20,12 @@ public final class SettingNames {
     private static final Pattern OF_A_SERVICE =
             Pattern.compile("\\w+_(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+)=.*|\\w+_PORT=\\w+://.*");
 
-    /** Stands for the name of a store or profile, which keeps its spelling. */
+    /** Stands for the name of a store or client, which keeps its spelling. */
     private static final String CHOSEN = "NAME";
 
-    private static final Map<String, Pattern> SPELLINGS = load();
+    private static final Map<String, Pattern> SPELLINGS = SettingDeclaration.builtIn().stream()
+            .map(setting -> setting.name().replace(".INDEX", ""))
+            .collect(Collectors.toMap(name -> name, SettingNames::spellings));
 
     private SettingNames() {}
 
@@ -60,16 +59,6 @@ public final class SettingNames {
     public static boolean isInKnownSection(String name) {
         return SPELLINGS.keySet().stream()
                 .anyMatch(known -> name.startsWith(known.substring(0, known.indexOf('.') + 1)));
-    }
-
-    private static Map<String, Pattern> load() {
-        try (InputStream names = SettingNames.class.getResourceAsStream("settings.txt")) {
-            return new String(names.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .collect(Collectors.toMap(name -> name, SettingNames::spellings));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** A hyphen may also be a dot, because each underscore in an environment variable is read as one. */

@@ -4,195 +4,223 @@ import io.dynamo.api.DynamoConfig.Setting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a plug-in's own part of the configuration, for example everything under {@code storage.rocksdb}. Reading a
- * setting also declares its name. {@link #problems()} then lists invalid values and undeclared names.
+ * Reads one section of the configuration, for example everything under {@code storage.rocksdb}. Plug-ins, the node and
+ * the client all read their settings with this class.
  *
- * <p>Thread: used by one thread, while a node opens.
+ * <p>{@linkplain #declare Declare} a setting, then read it by its key, which is its name without the section. The key
+ * {@code advanced.x} stands for {@code advanced.SECTION.x}. A wrong value reads as the default, so that
+ * {@link #problems()} can list all mistakes at once. Reading an undeclared key throws {@link IllegalArgumentException}.
+ *
+ * <p>Thread: used by one thread, while a node or client opens.
  */
 public final class PluginConfig {
 
     private static final int SHOWN_MAX = 100;
+    private static final String ADVANCED = "advanced.";
     private static final Pattern SECRET = Pattern.compile("(secret|password)$");
 
-    private final String prefix;
+    private final String section;
     private final Map<String, Setting> settings;
     private final String chosenBy;
-    private final Map<String, String> declared = new LinkedHashMap<>();
-    private final List<String> problems = new ArrayList<>();
+    private final Map<String, SettingDeclaration> declared = new LinkedHashMap<>();
+    private final Set<String> problems = new LinkedHashSet<>();
 
     /**
-     * Wraps a part of the configuration.
+     * Wraps the settings of a section.
      *
-     * @param prefix the dotted name of this part, for messages
-     * @param settings the settings of this part, without the prefix
+     * @param section the dotted name of the section; empty for the top level
+     * @param settings its settings by key
      */
-    public PluginConfig(String prefix, Map<String, Setting> settings) {
-        this(prefix, settings, "");
+    public PluginConfig(String section, Map<String, Setting> settings) {
+        this(section, settings, "");
     }
 
-    /**
-     * Wraps the part of the configuration that belongs to a chosen plug-in.
-     *
-     * @param prefix the dotted name of this part, for messages
-     * @param settings the settings of this part, without the prefix
-     * @param chosenBy the setting that chose the plug-in, with value and origin, for messages about missing settings
-     */
-    public PluginConfig(String prefix, Map<String, Setting> settings, String chosenBy) {
-        this.prefix = prefix;
+    private PluginConfig(String section, Map<String, Setting> settings, String chosenBy) {
+        this.section = section;
         this.settings = new LinkedHashMap<>(settings);
         this.chosenBy = chosenBy;
     }
 
-    /** {@return the names of all settings that are given, without the prefix} For names that the user chooses. */
+    /**
+     * Selects a section from a whole configuration.
+     *
+     * @param chosenBy the setting that chose the plug-in, with value and origin, for messages about missing settings
+     */
+    public static PluginConfig select(String section, Map<String, Setting> all, String chosenBy) {
+        Map<String, Setting> own = new LinkedHashMap<>();
+        all.forEach((name, setting) -> keyIn(section, name).ifPresent(key -> own.put(key, setting)));
+        return new PluginConfig(section, own, chosenBy);
+    }
+
+    /**
+     * Declares a setting, and returns this reader.
+     *
+     * @param allowed the allowed values, in the words of {@link SettingDeclaration}
+     * @param defaultValue the default; empty for none, null if the setting is required
+     */
+    public PluginConfig declare(String key, String allowed, @Nullable String defaultValue) {
+        declared.put(key, new SettingDeclaration(key, allowed, defaultValue, "", ""));
+        return this;
+    }
+
+    /** Declares the settings of a section of the library's reference files, and returns this reader. */
+    public PluginConfig declareBuiltIn(String builtInSection) {
+        for (SettingDeclaration one : SettingDeclaration.builtIn()) {
+            keyIn(builtInSection, one.name()).ifPresent(key -> declare(key, one.allowed(), one.defaultValue()));
+        }
+        return this;
+    }
+
+    /** {@return the keys of all settings that are given} For names that the user chooses. */
     public List<String> keys() {
         return List.copyOf(settings.keySet());
     }
 
-    /**
-     * Reads a text.
-     *
-     * @param key the setting's name, without the prefix
-     * @param defaultValue the default; null if the setting is required
-     * @return the value; empty if a required setting is missing, which is then reported as a problem
-     */
+    /** {@return the value that is given; empty if there is none, or if it is not allowed} */
+    public Optional<String> given(String key) {
+        return Optional.ofNullable(settings.get(key))
+                .map(Setting::text)
+                .filter(text -> declaration(key).filter(one -> one.allows(text)).isPresent());
+    }
+
+    /** Declares a setting that allows any text, and reads it. Without a default, it is required. */
     public String text(String key, @Nullable String defaultValue) {
-        return read(key, defaultValue, "text", "", value -> value);
+        return declare(key, "text", defaultValue).text(key);
+    }
+
+    /** Reads a text; empty if the setting has neither a value nor a default. */
+    public String text(String key) {
+        SettingDeclaration one =
+                declaration(key).orElseThrow(() -> new IllegalArgumentException(name(key) + " is not declared"));
+        if (one.defaultValue() == null && !settings.containsKey(key)) {
+            problems.add(name(key) + " is required (not set" + placeOf(key) + "); allowed: " + one.allowed());
+        }
+        return given(key).orElse(Objects.requireNonNullElse(one.defaultValue(), ""));
+    }
+
+    /** Reads a whole number; 0 if there is none. */
+    public int number(String key) {
+        String text = text(key).trim();
+        return text.isEmpty() ? 0 : Integer.parseInt(text);
+    }
+
+    /** Reads a size in bytes; 0 if there is none. */
+    public long bytes(String key) {
+        return Objects.requireNonNullElse(ConfigUnits.bytes(text(key).trim()), 0L);
+    }
+
+    /** Reads a duration; zero if there is none. */
+    public Duration duration(String key) {
+        return Objects.requireNonNullElse(ConfigUnits.duration(text(key).trim()), Duration.ZERO);
+    }
+
+    /** Reads a boolean; false if there is none. */
+    public boolean flag(String key) {
+        return text(key).trim().matches("true|yes|on");
     }
 
     /**
-     * Reads a whole number within a range.
+     * Reads a setting that may be {@code off}, or have no value. The result is then empty.
      *
-     * @param key the setting's name, without the prefix
+     * @param reader a method of this class, such as {@code config::duration}
      */
-    public long number(String key, long defaultValue, long min, long max) {
-        String allowed = "a whole number from " + min + " to " + max;
-        return read(key, Long.toString(defaultValue), allowed, defaultValue, value -> {
-            long number = Long.parseLong(value.trim());
-            return number < min || number > max ? null : number;
-        });
+    public <T> Optional<T> optional(String key, Function<String, T> reader) {
+        String text = text(key);
+        return text.isEmpty() || text.equals("off") ? Optional.empty() : Optional.of(reader.apply(key));
     }
 
     /**
-     * Reads a size, written as a number with an optional unit (B, KiB, MiB, GiB).
+     * Reports a problem that the caller found itself.
      *
-     * @param key the setting's name, without the prefix
-     * @param min the smallest allowed value in bytes
-     */
-    public long bytes(String key, long defaultValue, long min) {
-        String allowed = "a size of at least " + min + " bytes, for example 64MiB";
-        return read(key, Long.toString(defaultValue), allowed, defaultValue, value -> {
-            Long size = ConfigUnits.bytes(value);
-            return size == null || size < min ? null : size;
-        });
-    }
-
-    /**
-     * Reads a duration, written as a number with a unit (ms, s, m, h, d).
-     *
-     * @param key the setting's name, without the prefix
-     * @return the value, positive
-     */
-    public Duration duration(String key, Duration defaultValue) {
-        String allowed = "a positive duration, for example 500ms";
-        return read(key, defaultValue.toMillis() + "ms", allowed, defaultValue, value -> {
-            Duration duration = ConfigUnits.duration(value);
-            return duration == null || duration.isNegative() || duration.isZero() ? null : duration;
-        });
-    }
-
-    /**
-     * Reads a boolean.
-     *
-     * @param key the setting's name, without the prefix
-     */
-    public boolean flag(String key, boolean defaultValue) {
-        return read(key, Boolean.toString(defaultValue), "true or false", defaultValue, value -> switch (value.trim()) {
-            case "true", "yes", "on" -> true;
-            case "false", "no", "off" -> false;
-            default -> null;
-        });
-    }
-
-    /**
-     * Reports a problem that the plug-in found itself.
-     *
-     * @param key the setting's name, without the prefix
      * @param allowed the allowed values, in words
      */
     public void refuse(String key, String allowed) {
+        problems.add(describe(key) + "; allowed: " + allowed);
+    }
+
+    /** {@return a setting with its value and origin, for messages} Secrets are masked. */
+    public String describe(String key) {
         Setting setting = settings.get(key);
-        problems.add((setting == null ? prefix + "." + key + " (not set" + placeOf(key) + ")" : show(key, setting))
-                + "; allowed: " + allowed);
+        if (setting == null) {
+            String value =
+                    declaration(key).map(SettingDeclaration::defaultValue).orElse("");
+            return name(key) + (value.isEmpty() ? " (not set" + placeOf(key) + ")" : " = " + value + " (default)");
+        }
+        String text = SECRET.matcher(key).find() ? "***" : setting.text();
+        String brief = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
+        return name(key) + " = " + brief + " (" + setting.origin() + ")";
     }
 
-    private String show(String key, Setting setting) {
-        String text = setting.text();
-        String shown = text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "...";
-        return prefix + "." + key + " = " + (SECRET.matcher(key).find() ? "***" : shown) + " (" + setting.origin()
-                + ")";
+    /** {@return all problems so far: undeclared keys, wrong values, missing settings, and those that were reported} */
+    public List<String> problems() {
+        List<String> all = new ArrayList<>();
+        settings.forEach((key, setting) -> {
+            SettingDeclaration one = declaration(key).orElse(null);
+            if (one == null) {
+                all.add(describe(key) + ": unknown key; nearest known: " + name(nearest(key)));
+            } else if (!one.allows(setting.text())) {
+                all.add(describe(key) + "; allowed: " + one.allowed());
+            }
+        });
+        all.addAll(problems);
+        return all;
     }
 
-    /**
-     * Returns where the section of a missing setting begins or, without such a section, which setting chose the
-     * plug-in.
-     */
+    private Optional<SettingDeclaration> declaration(String key) {
+        return declared.values().stream().filter(one -> one.matches(key)).findFirst();
+    }
+
+    private static Optional<String> keyIn(String section, String name) {
+        String tier = name.startsWith(ADVANCED) ? ADVANCED : "";
+        String prefix = tier + section + ".";
+        return name.startsWith(prefix) ? Optional.of(tier + name.substring(prefix.length())) : Optional.empty();
+    }
+
+    private String name(String key) {
+        String tier = key.startsWith(ADVANCED) ? ADVANCED : "";
+        return section.isEmpty() ? key : tier + section + "." + key.substring(tier.length());
+    }
+
+    /** Returns where the neighbours of a missing setting are given or, without any, which setting chose the plug-in. */
     private String placeOf(String key) {
-        String section = key.substring(0, key.lastIndexOf('.') + 1);
+        String parent = key.substring(0, key.lastIndexOf('.') + 1);
         for (Map.Entry<String, Setting> one : settings.entrySet()) {
-            if (one.getKey().startsWith(section)) {
-                String name = section.isEmpty() ? prefix : prefix + "." + section.substring(0, section.length() - 1);
-                return "; " + name + " is given at " + one.getValue().origin();
+            if (one.getKey().startsWith(parent)) {
+                return "; " + name(parent).replaceFirst("\\.$", "") + " is given at "
+                        + one.getValue().origin();
             }
         }
         return chosenBy.isEmpty() ? "" : "; asked for by " + chosenBy;
     }
 
-    /**
-     * Returns all problems found so far: invalid values, missing required settings, and settings that were never read.
-     *
-     * @return the problems; empty if there are none
-     */
-    public List<String> problems() {
-        List<String> all = new ArrayList<>(problems);
-        settings.forEach((key, setting) -> {
-            if (!declared.containsKey(key)) {
-                all.add(show(key, setting) + ": unknown key; nearest known: " + prefix + "."
-                        + ConfigUnits.nearest(key, declared.keySet()));
+    /** Returns the most similar key or section, with wildcards filled in from the unknown key. */
+    private String nearest(String unknown) {
+        String[] given = unknown.split("\\.", -1);
+        // In stores.durability the name of the store is missing: it is not a store called durability.
+        boolean endsInSetting = declared.keySet().stream().anyMatch(key -> key.endsWith("." + given[given.length - 1]));
+        int names = endsInSetting ? given.length - 1 : given.length;
+        Set<String> known = new LinkedHashSet<>();
+        for (String key : declared.keySet()) {
+            String[] parts = key.split("\\.", -1);
+            StringBuilder name = new StringBuilder();
+            for (int i = 0; i < parts.length; i++) {
+                boolean wild = parts[i].equals("NAME") || parts[i].equals("INDEX");
+                name.append(i == 0 ? "" : ".").append(wild && i < names && !given[i].isEmpty() ? given[i] : parts[i]);
+                known.add(name.toString());
             }
-        });
-        return all;
-    }
-
-    private <T> T read(
-            String key,
-            @Nullable String defaultValue,
-            String allowed,
-            T fallback,
-            Function<String, @Nullable T> parse) {
-        declared.put(key, allowed);
-        Setting setting = settings.get(key);
-        if (setting == null && defaultValue == null) {
-            problems.add(prefix + "." + key + " is required (not set" + placeOf(key) + "); allowed: " + allowed);
-            return fallback;
         }
-        String text = setting == null ? defaultValue : setting.text();
-        @Nullable T value;
-        try {
-            value = parse.apply(text);
-        } catch (RuntimeException e) {
-            value = null;
-        }
-        if (value == null) {
-            refuse(key, allowed);
-            return fallback;
-        }
-        return value;
+        known.remove(unknown); // a section that was given a value
+        return known.contains(ADVANCED + unknown) ? ADVANCED + unknown : ConfigUnits.nearest(unknown, known);
     }
 }

@@ -35,7 +35,6 @@ record ClientSettings(
         Tls tls) {
 
     private static final String PREFIX = "client";
-    private static final int RESPONSE_BYTES_MAX = 256 << 20;
     private static final int PORT_MAX = 65_535;
 
     /**
@@ -67,38 +66,22 @@ record ClientSettings(
                         + PREFIX + ".");
             }
         });
-        PluginConfig client = new PluginConfig(PREFIX, own);
-        long responseBytes = client.bytes("max-response", 16 << 20, 1 << 20);
-        if (responseBytes > RESPONSE_BYTES_MAX) {
-            client.refuse("max-response", "a size from 1MiB to 256MiB");
-        }
-        String routing = client.text("routing", "ring");
-        if (!List.of("ring", "any").contains(routing)) {
-            client.refuse("routing", "ring or any");
-        }
+        PluginConfig client = new PluginConfig(PREFIX, own).declareBuiltIn(PREFIX);
         ClientSettings settings = new ClientSettings(
                 seeds(client, own),
-                client.text("cluster", ""),
-                duration(client, "timeout", Duration.ofSeconds(2)),
-                duration(client, "connect-timeout", Duration.ofSeconds(15)),
-                duration(client, "refresh", Duration.ofSeconds(10)),
-                routing.equals("ring"),
-                (int) client.number("in-flight", 10_000, 1, 1_000_000),
-                (int) responseBytes,
+                client.text("cluster"),
+                client.duration("timeout"),
+                client.duration("connect-timeout"),
+                client.duration("refresh"),
+                client.text("routing").equals("ring"),
+                client.number("in-flight"),
+                Math.toIntExact(client.bytes("max-response")),
                 tls(client));
         problems.addAll(client.problems());
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
         return settings;
-    }
-
-    private static Duration duration(PluginConfig client, String key, Duration defaultValue) {
-        Duration given = client.duration(key, defaultValue);
-        if (given.compareTo(Duration.ofMillis(1)) < 0 || given.compareTo(Duration.ofHours(1)) > 0) {
-            client.refuse(key, "a duration from 1ms to 1h");
-        }
-        return given;
     }
 
     /** Reads the seeds from a list ({@code seeds.0}, {@code seeds.1}, …) or from text separated by commas. */
@@ -108,7 +91,9 @@ record ClientSettings(
             texts.add(client.text("seeds." + i, ""));
         }
         if (texts.isEmpty()) {
-            texts.addAll(List.of(client.text("seeds", null).split(",", -1)));
+            texts.addAll(List.of(client.text("seeds").split(",", -1)));
+        } else if (given.containsKey("seeds")) {
+            client.refuse("seeds", "either a list or a text with commas, not both");
         }
         List<Address> seeds = new ArrayList<>();
         for (String text : texts) {
@@ -138,7 +123,7 @@ record ClientSettings(
     }
 
     private static Tls tls(PluginConfig client) {
-        Tls tls = new Tls(client.text("tls.cert", ""), client.text("tls.key", ""), client.text("tls.trust", ""));
+        Tls tls = new Tls(client.text("tls.cert"), client.text("tls.key"), client.text("tls.trust"));
         boolean any =
                 !tls.cert().isEmpty() || !tls.key().isEmpty() || !tls.trust().isEmpty();
         if (any && (tls.cert().isEmpty() || tls.key().isEmpty() || tls.trust().isEmpty())) {

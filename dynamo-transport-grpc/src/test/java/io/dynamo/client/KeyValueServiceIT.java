@@ -356,7 +356,7 @@ class KeyValueServiceIT {
 
     @Test
     void oversizedContext_doesNotFailAnAppliedWrite() {
-        try (Clusters three = Clusters.open(3, "limits.context", "64B")) {
+        try (Clusters three = Clusters.open(3, "advanced.limits.context", "64B")) {
             StatusRuntimeException failure = null;
             Seen seen = BLIND;
             // Each coordinator adds an actor to the chain of contexts.

@@ -3,6 +3,8 @@ package io.dynamo.core.config;
 import io.dynamo.core.config.NodeSettings.Cluster;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.PluginConfig;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,40 +12,47 @@ import java.util.Optional;
 final class ClusterReader {
 
     private static final String SINGLE_NODE = "a";
+    private static final String SEEDS = "cluster.seeds.";
     private static final int PORT_MAX = 65_535;
 
-    private final RawSettings raw;
+    private final PluginConfig config;
 
-    ClusterReader(RawSettings raw) {
-        this.raw = raw;
+    ClusterReader(PluginConfig config) {
+        this.config = config;
     }
 
     /** Takes the listening address of the transport, which is the node's unless {@code node.address} is set. */
     Cluster cluster(String nodeId, Address listening) {
-        String name = raw.read(Schema.CLUSTER_NAME);
-        String secret = raw.find(Schema.CLUSTER_SECRET).orElse(Cluster.derivedSecret(name));
-        Address address = raw.find(Schema.NODE_ADDRESS)
-                .flatMap(text -> address(Schema.NODE_ADDRESS.name(), text))
+        String name = config.text("cluster.name");
+        String secret = config.given("cluster.secret").orElse(Cluster.derivedSecret(name));
+        Address address = config.given("node.address")
+                .flatMap(text -> address("node.address", text))
                 .orElse(listening);
-        Member self = new Member(nodeId, address, raw.read(Schema.NODE_WEIGHT), raw.read(Schema.NODE_ZONE));
-        List<Address> seeds = raw.indexes(Schema.SEEDS).stream()
-                .flatMap(place -> address(
-                        Schema.SEED.at(place), raw.find(Schema.SEED, place).orElse(""))
-                        .stream())
+        Member self = new Member(nodeId, address, config.number("node.weight"), config.text("node.zone"));
+        List<Address> seeds = seedKeys().stream()
+                .flatMap(key -> address(key, config.text(key)).stream())
                 .toList();
-        int partitions = raw.read(Schema.PARTITIONS);
+        int partitions = config.number("cluster.partitions");
         if (partitions < seeds.size()) {
-            raw.problem(raw.show(Schema.PARTITIONS.name(), partitions) + "; allowed: at least " + seeds.size()
-                    + ", the number of seeds");
+            config.refuse("cluster.partitions", "at least " + seeds.size() + ", the number of seeds");
         }
-        return new Cluster(name, secret, partitions, self, raw.read(Schema.READY_TIMEOUT), seeds);
+        return new Cluster(name, secret, partitions, self, config.duration("cluster.ready-timeout"), seeds);
+    }
+
+    /** Returns the keys of the seeds by number: a system property that overrides one must not move it to the end. */
+    List<String> seedKeys() {
+        return config.keys().stream()
+                .filter(key ->
+                        key.startsWith(SEEDS) && key.substring(SEEDS.length()).matches("\\d{1,4}"))
+                .sorted(Comparator.comparingInt(key -> Integer.parseInt(key.substring(SEEDS.length()))))
+                .toList();
     }
 
     private Optional<Address> address(String setting, String text) {
         int colon = text.lastIndexOf(':');
         Optional<Integer> port = port(text.substring(colon + 1)).filter(number -> colon > 0);
         if (port.isEmpty()) {
-            raw.refuse(setting, "HOST:PORT");
+            config.refuse(setting, "HOST:PORT");
         }
         return port.map(number -> new Address(text.substring(0, colon), number));
     }
@@ -56,12 +65,15 @@ final class ClusterReader {
     }
 
     String nodeId() {
-        if (raw.has(Schema.NODE_ID.name()) || raw.indexes(Schema.SEEDS).isEmpty()) {
-            return raw.find(Schema.NODE_ID).orElse(SINGLE_NODE);
+        if (config.keys().contains("node.id") || seedKeys().isEmpty()) {
+            return config.given("node.id").orElse(SINGLE_NODE);
         }
         Optional<String> id = HostName.asId();
         if (id.isEmpty()) {
-            raw.missing(Schema.NODE_ID.name(), Schema.SEEDS, "an id that no member of the cluster has");
+            config.refuse(
+                    "node.id",
+                    "an id that no member of the cluster has, because "
+                            + config.describe(seedKeys().get(0)));
         }
         return id.orElse(SINGLE_NODE);
     }

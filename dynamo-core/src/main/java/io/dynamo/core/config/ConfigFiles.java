@@ -22,6 +22,9 @@ import java.util.Map;
  */
 public final class ConfigFiles {
 
+    /** The prefix of top-level keys other than {@code dynamo}. */
+    static final String BESIDE = ".";
+
     private static final String ROOT = "dynamo";
 
     private ConfigFiles() {}
@@ -49,7 +52,7 @@ public final class ConfigFiles {
             if (key.equals(ROOT) && value instanceof ConfigObject) {
                 flatten(file, "", value, settings);
             } else {
-                settings.put(UnknownKeys.BESIDE + key, new Setting(brief(value), origin(file, value.origin())));
+                settings.put(BESIDE + key, new Setting(brief(value), origin(file, value.origin())));
             }
         });
         return settings;

@@ -1,5 +1,6 @@
 package io.dynamo.core.config;
 
+import io.dynamo.spi.SettingDeclaration;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -13,7 +14,10 @@ final class HostName {
     static Optional<String> asId() {
         try {
             String name = InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9._-]", "-");
-            return Optional.ofNullable(Schema.NODE_ID.type().parse(name));
+            return SettingDeclaration.builtIn().stream()
+                    .filter(setting -> setting.name().equals("node.id") && setting.allows(name))
+                    .findFirst()
+                    .map(setting -> name);
         } catch (UnknownHostException e) {
             return Optional.empty();
         }

@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * @param nodeId the id of this node, one of the members
  * @param storeDefaults the settings of stores that the configuration does not name
  * @param stores the settings by store name
- * @param profiles the request options by profile name
  */
 public record NodeSettings(
         String nodeId,
@@ -25,8 +24,7 @@ public record NodeSettings(
         Detector detector,
         AntiEntropy antiEntropy,
         StoreSettings storeDefaults,
-        Map<String, StoreSettings> stores,
-        Map<String, RequestDefaults> profiles) {
+        Map<String, StoreSettings> stores) {
 
     /**
      * The cluster.
@@ -189,7 +187,7 @@ public record NodeSettings(
     }
 
     /**
-     * The options of a request. An empty option is decided by the next level: profile, store, shared defaults.
+     * The values for a request that sets no options.
      *
      * @param r the answers that a read needs
      * @param w the acknowledgements that a write needs
@@ -198,21 +196,13 @@ public record NodeSettings(
      * @param durable the acknowledgements that must be synced to disk
      * @param askAll whether reads contact all N replicas at once
      */
-    public record RequestDefaults(
-            Optional<Integer> r,
-            Optional<Integer> w,
-            Optional<Integer> pr,
-            Optional<Integer> pw,
-            Optional<Integer> durable,
-            Optional<Duration> timeout,
-            Optional<Boolean> askAll) {}
+    public record RequestDefaults(int r, int w, int pr, int pw, int durable, Duration timeout, boolean askAll) {}
 
     /** Returns the same settings with another address, weight or zone of this node, and other seeds. */
     public NodeSettings with(Member self, List<Address> seeds) {
         Cluster other = new Cluster(
                 cluster.name(), cluster.secret(), cluster.partitions(), self, cluster.readyTimeout(), seeds);
-        return new NodeSettings(
-                nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, profiles);
+        return new NodeSettings(nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores);
     }
 
     /** Returns this node as a member. */

@@ -6,7 +6,6 @@ import io.dynamo.core.ring.Placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** N, R and W of each store. N is the cluster's; R and W are this node's, unless a command has set them. Immutable. Thread: any. */
@@ -34,8 +33,8 @@ public final class Quorums {
     }
 
     private static StoreQuorum configured(String name, StoreSettings store) {
-        int r = store.defaults().r().orElse(1);
-        int w = store.defaults().w().orElse(1);
+        int r = store.defaults().r();
+        int w = store.defaults().w();
         return new StoreQuorum(name, store.n(), r, w);
     }
 
@@ -72,10 +71,10 @@ public final class Quorums {
         }
     }
 
-    private static void atLeast(StoreQuorum wanted, String name, Optional<Integer> least) {
-        if (wanted.n() < least.orElse(0)) {
+    private static void atLeast(StoreQuorum wanted, String name, int least) {
+        if (wanted.n() < least) {
             throw new IllegalArgumentException(
-                    "n = " + wanted.n() + "; allowed: at least " + name + " = " + least.orElse(0) + ", as configured");
+                    "n = " + wanted.n() + "; allowed: at least " + name + " = " + least + ", as configured");
         }
     }
 }

@@ -9,11 +9,17 @@ import io.dynamo.core.config.NodeSettings.Hints;
 import io.dynamo.core.config.NodeSettings.Limits;
 import io.dynamo.core.config.NodeSettings.Requests;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.SettingDeclaration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Converts flat settings to typed ones, and collects all problems. */
 public final class SettingsReader {
@@ -22,14 +28,36 @@ public final class SettingsReader {
     private static final long HINTS_ON_DISK = 1 << 30;
     private static final long FIXED_HEAP_BYTES = 256L << 20;
 
-    private final RawSettings raw;
+    /** Matches the settings of plug-ins. The selected plug-in checks its own, and the others are ignored. */
+    private static final Pattern OF_A_PLUGIN =
+            Pattern.compile("(advanced\\.)?(storage\\.(?!engine\\.)|transport\\.(?!type\\.))[^.]*\\..*");
+
+    private static final List<SettingDeclaration> OF_A_NODE = SettingDeclaration.builtIn().stream()
+            .filter(one ->
+                    !OF_A_PLUGIN.matcher(one.name()).matches() && !one.name().matches("(client|http-session)\\..*"))
+            .toList();
+
+    private final PluginConfig config;
+    private final List<String> problems = new ArrayList<>();
     private final Map<String, Setting> settings;
     private final long heapBytes;
 
     private SettingsReader(Map<String, Setting> settings, long heapBytes) {
         this.settings = settings;
         this.heapBytes = heapBytes;
-        this.raw = new RawSettings(settings);
+        Map<String, Setting> own = new LinkedHashMap<>();
+        settings.forEach((name, setting) -> {
+            if (name.startsWith(ConfigFiles.BESIDE)) {
+                problems.add(beside(name.substring(ConfigFiles.BESIDE.length()), setting));
+            } else if (name.matches("seeds?")) {
+                problems.add(new PluginConfig("", settings).describe(name)
+                        + ": unknown key; nearest known: cluster.seeds for a member, client.seeds for a client");
+            } else if (!OF_A_PLUGIN.matcher(name).matches()) {
+                own.put(name, setting);
+            }
+        });
+        this.config = new PluginConfig("", own);
+        OF_A_NODE.forEach(one -> config.declare(one.name(), one.allowed(), one.defaultValue()));
     }
 
     /**
@@ -56,50 +84,44 @@ public final class SettingsReader {
     }
 
     private LoadedConfig read() {
-        unknown();
-        PluginSelection storage = plugin(Schema.STORAGE_ENGINE, Schema.STORAGE_ENGINE.defaultValue());
+        ClusterReader clusterReader = new ClusterReader(config);
+        PluginSelection storage = plugin("storage.engine", config.text("storage.engine"));
         PluginSelection transport =
-                plugin(Schema.TRANSPORT_TYPE, raw.indexes(Schema.SEEDS).isEmpty() ? "in-process" : "grpc");
-        ClusterReader clusterReader = new ClusterReader(raw);
+                plugin("transport.type", clusterReader.seedKeys().isEmpty() ? "in-process" : "grpc");
         String nodeId = clusterReader.nodeId();
         Cluster cluster = clusterReader.cluster(nodeId, listening(transport.name()));
-        StoresReader stores = new StoresReader(raw);
+        StoresReader stores = new StoresReader(config);
         NodeSettings node = new NodeSettings(
                 nodeId,
                 cluster,
                 limits(),
                 requests(),
-                new Detector(raw.read(Schema.SUSPECT_AFTER), raw.read(Schema.PROBE_BACKOFF_MAX)),
+                new Detector(
+                        config.duration("failure-detector.suspect-after"),
+                        config.duration("advanced.failure-detector.probe-backoff-max")),
                 new AntiEntropy(
-                        raw.read(Schema.ANTI_ENTROPY_INTERVAL),
-                        raw.read(Schema.ANTI_ENTROPY_OBJECTS),
-                        raw.read(Schema.ANTI_ENTROPY_EXCHANGES),
-                        raw.read(Schema.ANTI_ENTROPY_RATE),
-                        raw.read(Schema.PURGE_INTERVAL),
-                        raw.read(Schema.PRUNE_THRESHOLD)),
+                        config.optional("anti-entropy.interval", config::duration),
+                        config.number("advanced.anti-entropy.objects"),
+                        config.number("advanced.anti-entropy.exchanges"),
+                        config.bytes("anti-entropy.rate"),
+                        config.optional("tombstones.purge-interval", config::duration),
+                        config.optional("advanced.version-vector.prune-threshold", config::number)),
                 stores.storeDefaults(),
-                stores.stores(),
-                stores.profiles());
-        return new LoadedConfig(node, storage, transport, raw.problems());
+                stores.stores());
+        problems.addAll(config.problems());
+        return new LoadedConfig(node, storage, transport, problems);
     }
 
-    private void unknown() {
-        settings.forEach((name, setting) -> {
-            if (name.startsWith(UnknownKeys.BESIDE)) {
-                beside(name.substring(UnknownKeys.BESIDE.length()), setting);
-            } else if (!UnknownKeys.isKnown(name)) {
-                raw.problem(raw.show(name) + ": unknown key; nearest known: " + UnknownKeys.nearest(name));
-            }
-        });
-    }
-
-    private void beside(String key, Setting setting) {
-        String shown = key + " = " + setting.text() + " (" + setting.origin() + ")";
-        raw.problem(
-                key.equals("dynamo")
-                        ? shown + "; allowed: dynamo { ... }"
-                        : shown + ": unknown key, as everything belongs under dynamo; nearest known: "
-                                + UnknownKeys.nearestBeside(key));
+    /** Describes a top-level key other than {@code dynamo}. */
+    private static String beside(String key, Setting setting) {
+        String given = key + " = " + setting.text() + " (" + setting.origin() + ")";
+        List<String> known = new ArrayList<>(List.of("dynamo"));
+        OF_A_NODE.forEach(one -> known.add(one.name().substring(0, one.name().indexOf('.'))));
+        String nearest = ConfigUnits.nearest(key, known);
+        return key.equals("dynamo")
+                ? given + "; allowed: dynamo { ... }"
+                : given + ": unknown key, as everything belongs under dynamo; nearest known: "
+                        + (nearest.equals("dynamo") ? nearest : "dynamo." + nearest);
     }
 
     /**
@@ -108,25 +130,14 @@ public final class SettingsReader {
      * @param name the name of a setting that has a default value
      */
     public static String shown(DynamoConfig config, String name) {
-        SettingDefinition<?> setting = Schema.ALL.stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(name));
-        return new RawSettings(config.settings()).show(name, setting.defaultValue());
+        return new SettingsReader(config.settings(), FIXED_HEAP_BYTES).config.describe(name);
     }
 
-    private PluginSelection plugin(SettingDefinition<String> choice, String defaultName) {
-        String name = raw.find(choice).orElse(defaultName);
-        String section = choice.name().substring(0, choice.name().indexOf('.'));
-        String prefix = section + "." + name;
-        Map<String, Setting> own = new LinkedHashMap<>();
-        settings.forEach((key, setting) -> {
-            if (key.startsWith(prefix + ".")) {
-                own.put(key.substring(prefix.length() + 1), setting);
-            }
-        });
-        String chosenBy = raw.show(choice.name(), name);
-        return new PluginSelection(name, new PluginConfig(prefix, own, chosenBy), chosenBy);
+    private PluginSelection plugin(String choice, String defaultName) {
+        String name = config.given(choice).orElse(defaultName);
+        String section = choice.substring(0, choice.indexOf('.') + 1) + name;
+        String chosenBy = settings.containsKey(choice) ? config.describe(choice) : choice + " = " + name + " (default)";
+        return new PluginSelection(name, PluginConfig.select(section, settings, chosenBy), chosenBy);
     }
 
     /** Returns the listening address of the transport. The transport itself reports wrong values. */
@@ -139,57 +150,58 @@ public final class SettingsReader {
     }
 
     private Limits limits() {
-        long value = raw.read(Schema.LIMIT_VALUE);
-        long entireRecord = raw.read(Schema.LIMIT_RECORD);
-        int warn = raw.read(Schema.SIBLINGS_WARN);
-        int max = raw.read(Schema.SIBLINGS_MAX);
-        inOrder(Schema.LIMIT_VALUE, value, Schema.LIMIT_RECORD, entireRecord);
-        inOrder(Schema.SIBLINGS_WARN, warn, Schema.SIBLINGS_MAX, max);
+        long value = config.bytes("limits.value");
+        long entireRecord = config.bytes("limits.record");
+        int warn = config.number("advanced.limits.siblings-warn");
+        int max = config.number("limits.siblings-max");
+        inOrder(config, "limits.value", "limits.record", config::bytes);
+        if (settings.containsKey("advanced.limits.siblings-warn")) {
+            inOrder(config, "advanced.limits.siblings-warn", "limits.siblings-max", config::number);
+        }
         return new Limits(
-                Math.toIntExact(raw.read(Schema.LIMIT_KEY)),
+                Math.toIntExact(config.bytes("limits.key")),
                 Math.toIntExact(value),
                 Math.toIntExact(entireRecord),
-                warn,
+                Math.min(warn, max),
                 max,
-                Math.toIntExact(raw.read(Schema.LIMIT_CONTEXT)),
-                raw.read(Schema.IN_FLIGHT),
-                raw.read(Schema.LANE_QUEUE),
-                raw.find(Schema.CACHE_BYTES).orElse(heapBytes / 4),
+                Math.toIntExact(config.bytes("advanced.limits.context")),
+                config.number("limits.in-flight"),
+                config.number("limits.lane-queue"),
+                config.optional("cache.bytes", config::bytes).orElse(heapBytes / 4),
                 hints(),
-                raw.read(Schema.BACKGROUND_P99_MAX),
-                raw.read(Schema.BACKGROUND_BYTES));
+                config.duration("background.p99-max"),
+                config.bytes("advanced.background.bytes"));
     }
 
     private Hints hints() {
         // A memory engine loses its hints at a restart, and they share its space with the records.
-        boolean isInMemory = raw.read(Schema.STORAGE_ENGINE).equals(Schema.STORAGE_ENGINE.defaultValue());
-        long bytes = raw.find(Schema.HINTS_BYTES).orElse(isInMemory ? HINTS_IN_MEMORY : HINTS_ON_DISK);
+        boolean isInMemory = config.text("storage.engine").equals("memory");
+        long bytes = config.optional("hints.bytes", config::bytes).orElse(isInMemory ? HINTS_IN_MEMORY : HINTS_ON_DISK);
         // Without anti-entropy, nothing else would bring the record to the missing replica.
-        Optional<Duration> age = raw.read(Schema.ANTI_ENTROPY_INTERVAL).flatMap(every -> raw.read(Schema.HINTS_AGE));
-        return new Hints(bytes, raw.read(Schema.HINTS_RATE), age);
+        Optional<Duration> age = config.optional("anti-entropy.interval", config::duration)
+                .flatMap(every -> config.optional("hints.max-age", config::duration));
+        return new Hints(bytes, config.bytes("hints.rate"), age);
     }
 
     private Requests requests() {
-        Duration window = raw.read(Schema.WRITE_ID_RETENTION);
-        Duration min = raw.read(Schema.HEDGE_MIN);
-        Duration max = raw.read(Schema.HEDGE_MAX);
-        inOrder(Schema.REQUEST_TIMEOUT, raw.read(Schema.REQUEST_TIMEOUT), Schema.WRITE_ID_RETENTION, window);
-        inOrder(Schema.HEDGE_MIN, min, Schema.HEDGE_MAX, max);
+        Duration window = config.duration("write-id.retention");
+        Duration min = config.duration("advanced.read.hedge.min");
+        Duration max = config.duration("advanced.read.hedge.max");
+        inOrder(config, "advanced.read.hedge.min", "advanced.read.hedge.max", config::duration);
         return new Requests(
                 window,
-                raw.read(Schema.SESSION_LIFETIME),
-                raw.read(Schema.CLOCK_SKEW_MAX),
+                config.duration("session.lifetime"),
+                config.duration("clock.skew-max"),
                 min,
                 max,
-                raw.read(Schema.REPAIR_SAMPLE),
-                raw.read(Schema.MESSAGE_LIFETIME));
+                Double.parseDouble(config.text("advanced.read.repair-sample")),
+                config.duration("message.lifetime"));
     }
 
-    private <T extends Comparable<T>> void inOrder(
-            SettingDefinition<T> lowSetting, T low, SettingDefinition<T> highSetting, T high) {
-        if (low.compareTo(high) > 0) {
-            raw.problem(raw.show(lowSetting.name(), lowSetting.defaultValue()) + "; allowed: at most "
-                    + raw.show(highSetting.name(), highSetting.defaultValue()));
+    static <T extends Comparable<T>> void inOrder(
+            PluginConfig config, String low, String high, Function<String, T> reader) {
+        if (reader.apply(low).compareTo(reader.apply(high)) > 0) {
+            config.refuse(low, "at most " + config.describe(high));
         }
     }
 }

@@ -10,6 +10,8 @@ import io.dynamo.api.admin.StoreMode;
  */
 public record StoreDefinition(StoreMode mode, int n, long generation) {
 
+    private static final int REPLICAS_MAX = 50;
+
     public static final int UNDECIDED_N = 0;
 
     /** The store follows the default N. Greater than any real N, so that it wins a merge. */
@@ -19,8 +21,8 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
 
     /** Refuses an impossible N. */
     public StoreDefinition {
-        if (n != DEFAULT_N && (n < 0 || n > StoreSchema.REPLICAS_MAX)) {
-            throw new IllegalArgumentException("n = " + n + "; allowed: 1 to " + StoreSchema.REPLICAS_MAX);
+        if (n != DEFAULT_N && (n < 0 || n > REPLICAS_MAX)) {
+            throw new IllegalArgumentException("n = " + n + "; allowed: 1 to " + REPLICAS_MAX);
         }
     }
 

@@ -33,7 +33,7 @@ final class ConfigWarnings {
                 .filter(durability -> durability != StoreDurability.BUFFERED)
                 .map(durability -> ".durability = " + (durability == StoreDurability.SYNC ? "sync" : "one-of-n"))
                 .orElse("");
-        int durable = store.defaults().durable().orElse(0);
+        int durable = store.defaults().durable();
         if (!chosen.isEmpty() || durable > 0) {
             warnings.add("stores." + name + (chosen.isEmpty() ? ".durable = " + durable : chosen)
                     + " asks for a disk, but this storage engine has none: writes are acknowledged in memory");

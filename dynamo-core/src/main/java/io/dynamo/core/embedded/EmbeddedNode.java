@@ -27,7 +27,6 @@ import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.NodeRuntime;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -196,12 +195,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     @Override
     public void close() {
-        long limit = core.settings()
-                .storeDefaults()
-                .defaults()
-                .timeout()
-                .map(Duration::toNanos)
-                .orElse(1_000_000_000L);
+        long limit = core.settings().storeDefaults().defaults().timeout().toNanos();
         if (end(limit)) {
             LOG.info("node {}: closed", id());
         }

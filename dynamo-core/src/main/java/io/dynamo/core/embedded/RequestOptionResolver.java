@@ -11,10 +11,7 @@ import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.RoutingTable;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,21 +23,19 @@ final class RequestOptionResolver {
     private final NodeSettings settings;
     private final String store;
     private final RequestDefaults ofStore;
-    private final RequestDefaults ofNode;
 
     RequestOptionResolver(NodeCore node, String store) {
         this.node = node;
         this.settings = node.settings();
         this.store = store;
         this.ofStore = settings.store(store).defaults();
-        this.ofNode = settings.storeDefaults().defaults();
     }
 
     long timeoutNanos(RequestOptions options, boolean isWrite) {
         if (isWrite) {
             options.checkWriteTimeout(settings.requests().idTtl());
         }
-        return options.timeoutNanos(configured(RequestDefaults::timeout, Duration.ofSeconds(1)));
+        return options.timeoutNanos(ofStore.timeout());
     }
 
     ReadPlan read(RequestOptions options, long timeoutNanos, SessionGuarantee session) {
@@ -48,8 +43,8 @@ final class RequestOptionResolver {
         StoreQuorum quorum = routing.quorum(store);
         int members = routing.preferenceList(0).length;
         int r = count("r", 1, options.r(), quorum.r(), quorum.n(), members);
-        int pr = count("pr", 0, options.pr(), configured(RequestDefaults::pr, 0), quorum.n(), members);
-        boolean askAll = options.askAll() || configured(RequestDefaults::askAll, false);
+        int pr = count("pr", 0, options.pr(), ofStore.pr(), quorum.n(), members);
+        boolean askAll = options.askAll() || ofStore.askAll();
         return new ReadPlan(Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session);
     }
 
@@ -61,9 +56,9 @@ final class RequestOptionResolver {
         int n = Math.max(now.n(), next.n());
         int members = routing.preferenceList(0).length;
         int w = count("w", 1, options.w(), Math.max(now.w(), next.w()), n, members);
-        int pw = count("pw", 0, options.pw(), configured(RequestDefaults::pw, 0), n, members);
+        int pw = count("pw", 0, options.pw(), ofStore.pw(), n, members);
         Integer synced = options.durable();
-        int durable = count("durable", 0, synced, configured(RequestDefaults::durable, 0), n, members);
+        int durable = count("durable", 0, synced, ofStore.durable(), n, members);
         if (synced != null && durable > 0 && node.engine().isInMemory()) {
             throw new IllegalArgumentException(
                     "option durable = " + durable + " for store " + store
@@ -85,9 +80,5 @@ final class RequestOptionResolver {
             throw new QuorumException(operation, Outcome.NOT_APPLIED, count, 0, List.of(), null);
         }
         return count;
-    }
-
-    private <T> T configured(Function<RequestDefaults, Optional<T>> field, T otherwise) {
-        return field.apply(ofStore).orElse(field.apply(ofNode).orElse(otherwise));
     }
 }

@@ -139,7 +139,7 @@ final class NodeHealth {
         ReplicaLookup lookup = new ReplicaLookup(membership::routing);
         int r = quorum.r();
         int w = quorum.w();
-        int neededOwners = Math.max(defaults.pr().orElse(0), defaults.pw().orElse(0));
+        int neededOwners = Math.max(defaults.pr(), defaults.pw());
         for (int partition = 0; partition < settings.cluster().partitions(); partition++) {
             int linked = 0;
             int owners = 0;

@@ -44,7 +44,7 @@ public final class HintCodec {
     public static int size(StoredRecord record) {
         int targetBytes = 0;
         for (String target : record.hint().targets()) {
-            // Node ids are ASCII (SettingType.name).
+            // Node ids are ASCII (see node.id).
             targetBytes += 1 + target.length();
         }
         return RecordCodec.HEADER

@@ -23,7 +23,9 @@ public final class MemoryStorageProvider implements StorageProvider {
 
     @Override
     public Opener configure(PluginConfig config) {
-        long bytesMax = config.bytes("max-bytes", defaultOfEach(1), 1 << 10);
+        long bytesMax = config.declareBuiltIn("storage.memory")
+                .optional("max-bytes", config::bytes)
+                .orElse(defaultOfEach(1));
         return () -> new MemoryStorageEngine(bytesMax);
     }
 

@@ -105,7 +105,7 @@ public final class ContextTokens {
         byte[] body = out.done();
         if (body.length + MAC_BYTES > maxBytes) {
             throw new InvalidContextException("the context of " + where(seen.store, seen.key) + " needs "
-                    + (body.length + MAC_BYTES) + " bytes, but limits.context is " + maxBytes + " bytes");
+                    + (body.length + MAC_BYTES) + " bytes, but advanced.limits.context is " + maxBytes + " bytes");
         }
         byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
         System.arraycopy(mac(seen.store, seen.key, body), 0, token, body.length, MAC_BYTES);

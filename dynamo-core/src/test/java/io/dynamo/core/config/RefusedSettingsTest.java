@@ -81,16 +81,6 @@ final class RefusedSettingsTest {
         }
     }
 
-    @Test
-    void read_everyDefaultOfTheSchema_isAllowed() {
-        assertThat(Schema.ALL)
-                .filteredOn(setting -> !setting.computed())
-                .allSatisfy(setting ->
-                        assertThat(setting.type().parse(setting.defaultValue())).isNotNull());
-        assertThat(Schema.ALL).extracting(SettingDefinition::name).doesNotHaveDuplicates();
-        assertThat(Schema.ALL).extracting(SettingDefinition::meaning).allMatch(meaning -> meaning.endsWith("."));
-    }
-
     private List<String> problems(String dynamo) throws IOException {
         Path file = Files.writeString(directory.resolve("dynamo.conf"), "dynamo {\n" + dynamo + "\n}\n");
         return SettingsReader.read(ConfigFiles.parse(file)).problems().stream()

@@ -12,6 +12,7 @@ import io.dynamo.core.config.NodeSettings.RequestDefaults;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
 import io.dynamo.core.config.NodeSettings.StoreSettings;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.PluginConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,6 @@ final class SettingsReaderTest {
                         Duration.ofSeconds(20)));
         assertThat(node.storeDefaults()).isEqualTo(store(3, 2, 2, 0, 0, 0));
         assertThat(node.stores()).isEmpty();
-        assertThat(node.profiles()).isEmpty();
         assertThat(read.storage().name()).isEqualTo("memory");
         assertThat(read.transport().name()).isEqualTo("in-process");
     }
@@ -120,7 +120,8 @@ final class SettingsReaderTest {
             """).require(List.of());
 
         assertThat(node.stores().keySet()).containsExactly("carts", "log");
-        assertThat(node.store("carts").defaults()).isEqualTo(requests(2, 1, 1, 0, 0, Duration.ofSeconds(3), true));
+        assertThat(node.store("carts").defaults())
+                .isEqualTo(new RequestDefaults(2, 1, 1, 0, 0, Duration.ofSeconds(3), true));
         assertThat(node.store("log"))
                 .isEqualTo(new StoreSettings(
                         1,
@@ -131,26 +132,8 @@ final class SettingsReaderTest {
                         Optional.of(50),
                         Optional.of(Duration.ofDays(7)),
                         Optional.empty(),
-                        requests(1, 1, 0, 0, 1, Duration.ofMillis(20), false)));
+                        new RequestDefaults(1, 1, 0, 0, 1, Duration.ofMillis(20), false)));
         assertThat(node.store("other")).isEqualTo(node.storeDefaults());
-    }
-
-    @Test
-    void read_profile_holdsOnlyItsOwnOptions() throws IOException {
-        NodeSettings node =
-                parse(THREE + "profiles.careful { r = 3, w = 3, timeout = 2s }").require(List.of());
-
-        assertThat(node.profiles())
-                .containsExactly(Map.entry(
-                        "careful",
-                        new RequestDefaults(
-                                Optional.of(3),
-                                Optional.of(3),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(Duration.ofSeconds(2)),
-                                Optional.empty())));
     }
 
     @Test
@@ -169,7 +152,8 @@ final class SettingsReaderTest {
             """);
 
         assertThat(read.problems()).isEmpty();
-        assertThat(read.storage().config().bytes("max-bytes", 1, 1)).isEqualTo(1 << 20);
+        assertThat(read.storage().config().declareBuiltIn("storage.memory").bytes("max-bytes"))
+                .isEqualTo(1 << 20);
         assertThat(read.storage().config().problems()).isEmpty();
         assertThat(read.transport().config().problems()).isEmpty();
     }
@@ -194,7 +178,7 @@ final class SettingsReaderTest {
 
         none.storage().config().text("path", null);
         some.storage().config().text("path", null);
-        some.storage().config().bytes("block-cache", 1, 1);
+        some.storage().config().text("block-cache", "");
 
         String file = directory.resolve("dynamo.conf").toString();
         assertThat(none.storage().config().problems())
@@ -265,7 +249,7 @@ final class SettingsReaderTest {
 
         NodeSettings node = SettingsReader.read(ConfigFiles.parse(file)).require(List.of());
 
-        assertThat(node.store("carts").defaults().timeout()).contains(Duration.ofSeconds(5));
+        assertThat(node.store("carts").defaults().timeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(node.limits().valueBytesMax()).isEqualTo(2 << 20);
     }
 
@@ -286,20 +270,6 @@ final class SettingsReaderTest {
         LoadedConfig read = parse("node.address = \"outside:9\", transport { type = grpc, grpc.port = 7101 }");
 
         assertThat(read.node().self().address()).isEqualTo(new Address("outside", 9));
-    }
-
-    @Test
-    void read_profileThatFitsOnlyTheLargestStore_isAccepted() throws IOException {
-        LoadedConfig read = parse(THREE + """
-            quorum.n = 2
-            stores.large.n = 3
-            stores.small.n = 1
-            stores.small.r = 1
-            stores.small.w = 1
-            profiles.careful.r = 3
-            """);
-
-        assertThat(read.problems()).isEmpty();
     }
 
     @Test
@@ -361,18 +331,7 @@ final class SettingsReaderTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                requests(r, w, pr, pw, durable, Duration.ofSeconds(1), false));
-    }
-
-    private static RequestDefaults requests(int r, int w, int pr, int pw, int durable, Duration timeout, boolean all) {
-        return new RequestDefaults(
-                Optional.of(r),
-                Optional.of(w),
-                Optional.of(pr),
-                Optional.of(pw),
-                Optional.of(durable),
-                Optional.of(timeout),
-                Optional.of(all));
+                new RequestDefaults(r, w, pr, pw, durable, Duration.ofSeconds(1), false));
     }
 
     private LoadedConfig parse(String dynamo) throws IOException {
@@ -384,8 +343,30 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void settingOfAStore_withoutTheNameOfTheStore_showsWhereTheNameGoes() {
-        assertThat(UnknownKeys.nearest("stores.durability")).isEqualTo("stores.NAME.durability");
-        assertThat(UnknownKeys.nearest("storage.durability")).isEqualTo("stores.NAME.durability");
+    void settingOfAStore_withoutTheNameOfTheStore_showsWhereTheNameGoes() throws IOException {
+        assertThat(parse("stores.durability = sync").problems())
+                .singleElement()
+                .asString()
+                .endsWith("nearest known: stores.NAME.durability");
+        assertThat(parse("storage.durability = sync").problems())
+                .singleElement()
+                .asString()
+                .endsWith("nearest known: stores.NAME.durability");
+    }
+
+    @Test
+    void read_advancedSettingOfAPlugin_reachesThePlugin() throws IOException {
+        LoadedConfig read =
+                parse("transport.type = grpc, advanced.transport.grpc { queue-frames = 7, keepalive = 1s }");
+        PluginConfig grpc = read.transport().config().declareBuiltIn("transport.grpc");
+
+        assertThat(read.problems()).isEmpty();
+        assertThat(grpc.number("advanced.queue-frames")).isEqualTo(7);
+        assertThat(grpc.problems()).singleElement().asString().startsWith("advanced.transport.grpc.keepalive = 1s");
+    }
+
+    @Test
+    void read_lowLimitOfSiblings_needsNoAdvancedSetting() throws IOException {
+        assertThat(parse("limits.siblings-max = 3").problems()).isEmpty();
     }
 }

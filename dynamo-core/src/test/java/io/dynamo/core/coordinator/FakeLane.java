@@ -44,9 +44,9 @@ final class FakeLane {
 
     private static final DynamoConfig CONFIG = DynamoConfig.empty()
             .with("write-id.retention", "60s")
-            .with("read.hedge.min", "250ms")
-            .with("read.hedge.max", "250ms")
-            .with("read.repair-sample", "0");
+            .with("advanced.read.hedge.min", "250ms")
+            .with("advanced.read.hedge.max", "250ms")
+            .with("advanced.read.repair-sample", "0");
 
     final StorageEngine engine = new MemoryStorageProvider()
             .configure(new PluginConfig("storage.memory", new TreeMap<>()))

@@ -55,7 +55,7 @@ class ContextTokensTest {
         ContextTokens small = new ContextTokens("shop", "secret", 20);
         Context made = small.context("carts", KEY, SEEN, 1);
         assertThat(small.open(made, "carts", KEY)).isSameAs(made);
-        assertRefused(made::toBytes, "limits.context is 20");
+        assertRefused(made::toBytes, "advanced.limits.context is 20");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ContextTokensTest {
         ContextTokens small = new ContextTokens("shop", "secret", 40);
         Context large = TOKENS.context("carts", KEY, SEEN, 1);
         assertRefused(() -> small.open(Context.ofBytes(large.toBytes()), "carts", KEY), "must be 13 to 40");
-        assertRefused(() -> small.context("carts", KEY, SEEN, 1).toToken(), "limits.context is 40");
+        assertRefused(() -> small.context("carts", KEY, SEEN, 1).toToken(), "advanced.limits.context is 40");
     }
 
     @Test

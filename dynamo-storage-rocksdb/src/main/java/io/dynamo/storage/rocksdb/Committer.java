@@ -122,7 +122,7 @@ final class Committer implements Runnable {
             refusal = new StorageException(
                     "too many writes are waiting for the disk at " + path + ": " + queue.size() + " batches with "
                             + before
-                            + " bytes (storage.rocksdb.max-queued-batches = " + settings.queuedBatchesMax()
+                            + " bytes (advanced.storage.rocksdb.max-queued-batches = " + settings.queuedBatchesMax()
                             + ", max-queued-bytes = " + settings.queuedBytesMax()
                             + " bytes); nothing was written: retry later, or write more slowly",
                     null);

@@ -24,21 +24,20 @@ record RocksDbSettings(
         long queuedBytesMax,
         String nativeDirectory) {
 
-    private static final long MIB = 1L << 20;
-
     static RocksDbSettings read(PluginConfig config) {
+        config.declareBuiltIn("storage.rocksdb");
         return new RocksDbSettings(
                 path(config),
-                config.bytes("block-cache", 64 * MIB, MIB),
-                config.bytes("write-buffer", 32 * MIB, MIB),
-                (int) config.number("max-open-files", 512, 32, 1_000_000),
-                (int) config.number("max-queued-batches", 10_000, 1, 1_000_000),
-                config.bytes("max-queued-bytes", 64 * MIB, MIB),
-                config.text("native-directory", ""));
+                config.bytes("block-cache"),
+                config.bytes("write-buffer"),
+                config.number("advanced.max-open-files"),
+                config.number("advanced.max-queued-batches"),
+                config.bytes("advanced.max-queued-bytes"),
+                config.text("native-directory"));
     }
 
     private static Path path(PluginConfig config) {
-        String text = config.text("path", null);
+        String text = config.text("path");
         try {
             return Path.of(text).toAbsolutePath().normalize();
         } catch (InvalidPathException e) {

@@ -113,7 +113,7 @@ class CloseIT {
 
     @Test
     void queueFull_isRefusedThroughTheCompletion() throws Exception {
-        try (StorageEngine engine = Engines.open(temporary.resolve("data"), "max-queued-batches", "2")) {
+        try (StorageEngine engine = Engines.open(temporary.resolve("data"), "advanced.max-queued-batches", "2")) {
             CountDownLatch blocked = new CountDownLatch(1);
             CountDownLatch go = new CountDownLatch(1);
             engine.write(new WriteBatch(), Durability.BUFFERED, failure -> {
@@ -138,7 +138,7 @@ class CloseIT {
 
     @Test
     void queueFullByBytes_isRefused() throws Exception {
-        try (StorageEngine engine = Engines.open(temporary.resolve("data"), "max-queued-bytes", "1MiB")) {
+        try (StorageEngine engine = Engines.open(temporary.resolve("data"), "advanced.max-queued-bytes", "1MiB")) {
             CountDownLatch go = new CountDownLatch(1);
             CountDownLatch blocked = new CountDownLatch(1);
             engine.write(

@@ -33,7 +33,7 @@ class RocksDbStorageProviderTest {
                 Map.of(
                         "path", new Setting("a\0b", "t:1"),
                         "block-cache", new Setting("64 apples", "t:2"),
-                        "max-open-files", new Setting("3", "t:3"),
+                        "advanced.max-open-files", new Setting("3", "t:3"),
                         "write-bufer", new Setting("1MiB", "t:4")));
         new RocksDbStorageProvider().configure(config);
         assertThat(String.join("\n", config.problems()))

@@ -37,15 +37,6 @@ record GrpcSettings(
         Tls tls,
         Rights rights) {
 
-    /** A frame is one array. */
-    private static final int QUEUE_BYTES_LIMIT = 1 << 30;
-
-    /** gRPC silently raises shorter intervals to ten seconds. */
-    private static final Duration KEEPALIVE_MIN = Duration.ofSeconds(10);
-
-    private static final Duration RECONNECT_MIN = Duration.ofMillis(50);
-    private static final Duration RECONNECT_MAX = Duration.ofSeconds(1);
-
     /**
      * The settings under {@code transport.grpc.tls}. If no file is set, connections use plaintext.
      *
@@ -62,30 +53,31 @@ record GrpcSettings(
     }
 
     static GrpcSettings read(PluginConfig config) {
-        String host = config.text("host", "127.0.0.1");
+        config.declareBuiltIn("transport.grpc");
+        String host = config.text("host");
         if (host.equals("0.0.0.0") || host.equals("::")) {
             config.refuse(
                     "host",
                     "the address at which other nodes reach this one; to listen on all addresses, set"
                             + " transport.grpc.bind = " + host);
         }
-        String bind = config.text("bind", host);
+        String bind = config.given("bind").orElse(host);
         Rights rights = Rights.read(config);
         Tls tls = readTls(config, rights);
-        boolean isRiskAccepted = config.flag("insecure", false);
+        boolean isRiskAccepted = config.flag("insecure");
         refuseIfExposed(config, bind, isRiskAccepted || tls.enabled());
         return new GrpcSettings(
                 host,
                 bind,
-                (int) config.number("port", 7101, 0, 65_535),
-                config.flag("clients", true),
-                (int) config.number("io-threads", 1, 1, 64),
-                (int) config.number("queue-frames", 65_536, 1, 1 << 24),
-                queueBytes(config),
-                keepalive(config),
-                config.duration("keepalive-timeout", Duration.ofSeconds(5)),
-                config.duration("connect-timeout", Duration.ofSeconds(2)),
-                config.duration("reconnect-min", RECONNECT_MIN),
+                config.number("port"),
+                config.flag("clients"),
+                config.number("io-threads"),
+                config.number("advanced.queue-frames"),
+                Math.toIntExact(config.bytes("queue-bytes")),
+                config.duration("advanced.keepalive"),
+                config.duration("advanced.keepalive-timeout"),
+                config.duration("connect-timeout"),
+                config.duration("advanced.reconnect-min"),
                 reconnectMax(config),
                 tls,
                 rights);
@@ -93,7 +85,7 @@ record GrpcSettings(
 
     /** Refuses an address that other machines can reach, unless connections are encrypted or the risk is accepted. */
     private static void refuseIfExposed(PluginConfig config, String bind, boolean isAllowed) {
-        String key = config.text("bind", "").isEmpty() ? "host" : "bind";
+        String key = config.text("bind").isEmpty() ? "host" : "bind";
         try {
             if (!InetAddress.getByName(bind).isLoopbackAddress() && !isAllowed) {
                 config.refuse(
@@ -107,38 +99,24 @@ record GrpcSettings(
         }
     }
 
-    private static int queueBytes(PluginConfig config) {
-        long bytes = config.bytes("queue-bytes", 16 << 20, 1 << 10);
-        if (bytes > QUEUE_BYTES_LIMIT) {
-            config.refuse("queue-bytes", "a size from 1KiB to 1GiB");
-        }
-        return (int) Math.min(bytes, QUEUE_BYTES_LIMIT);
-    }
-
     private static Duration reconnectMax(PluginConfig config) {
-        Duration min = config.duration("reconnect-min", RECONNECT_MIN);
-        Duration max = config.duration("reconnect-max", RECONNECT_MAX);
+        Duration min = config.duration("advanced.reconnect-min");
+        Duration max = config.duration("advanced.reconnect-max");
         if (min.compareTo(max) > 0) {
-            config.refuse("reconnect-min", "at most transport.grpc.reconnect-max, which is " + max.toMillis() + "ms");
+            config.refuse(
+                    "advanced.reconnect-min",
+                    "at most advanced.transport.grpc.reconnect-max, which is " + max.toMillis() + "ms");
         }
         return max;
     }
 
-    private static Duration keepalive(PluginConfig config) {
-        Duration keepalive = config.duration("keepalive", KEEPALIVE_MIN);
-        if (keepalive.compareTo(KEEPALIVE_MIN) < 0) {
-            config.refuse("keepalive", "a duration of at least 10s, the shortest that gRPC supports");
-        }
-        return keepalive;
-    }
-
     private static Tls readTls(PluginConfig config, Rights rights) {
         Tls tls = new Tls(
-                config.text("tls.cert", ""),
-                config.text("tls.key", ""),
-                config.text("tls.trust", ""),
-                config.duration("tls.reload", Duration.ofMinutes(1)),
-                config.duration("tls.max-age", Duration.ofMinutes(30)));
+                config.text("tls.cert"),
+                config.text("tls.key"),
+                config.text("tls.trust"),
+                config.duration("tls.reload"),
+                config.duration("tls.max-age"));
         boolean none = tls.cert.isEmpty()
                 && tls.key.isEmpty()
                 && tls.trust.isEmpty()

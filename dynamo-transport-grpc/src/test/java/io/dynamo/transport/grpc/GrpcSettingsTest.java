@@ -48,9 +48,9 @@ class GrpcSettingsTest {
                 "1",
                 "io-threads",
                 "0",
-                "keepalive",
+                "advanced.keepalive",
                 "2s",
-                "reconnect-min",
+                "advanced.reconnect-min",
                 "2s");
         GrpcSettings.read(config);
         assertThat(String.join("\n", config.problems()))
@@ -58,9 +58,9 @@ class GrpcSettingsTest {
                 .contains("transport.grpc.tls.trust (not set; transport.grpc.tls is given at test)")
                 .contains("transport.grpc.queue-bytes = 2GiB")
                 .contains("transport.grpc.io-threads = 0")
-                .contains("transport.grpc.keepalive = 2s")
+                .contains("advanced.transport.grpc.keepalive = 2s")
                 .contains(
-                        "transport.grpc.reconnect-min = 2s (test); allowed: at most transport.grpc.reconnect-max, which"
+                        "advanced.transport.grpc.reconnect-min = 2s (test); allowed: at most advanced.transport.grpc.reconnect-max, which"
                                 + " is 1000ms")
                 .contains("transport.grpc.pot = 1 (test): unknown key; nearest known: transport.grpc.port");
     }

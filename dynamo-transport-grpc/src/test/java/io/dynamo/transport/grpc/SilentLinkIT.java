@@ -30,7 +30,8 @@ class SilentLinkIT {
         Traffic traffic = new Traffic();
         try (CapturedLog log = new CapturedLog();
                 GrpcTransport to = GrpcTransports.open("red", "b");
-                GrpcTransport from = GrpcTransports.open("red", "a", "keepalive", "10s", "keepalive-timeout", "500ms");
+                GrpcTransport from = GrpcTransports.open(
+                        "red", "a", "advanced.keepalive", "10s", "advanced.keepalive-timeout", "500ms");
                 SilentProxy between = new SilentProxy(to.start(traffic).port())) {
             from.start(frame -> {});
             Address address = new Address("127.0.0.1", between.port());

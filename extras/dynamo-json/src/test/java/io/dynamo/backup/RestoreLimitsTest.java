@@ -35,7 +35,7 @@ class RestoreLimitsTest {
         "1KiB",
         "limits.siblings-max",
         "2",
-        "limits.siblings-warn",
+        "advanced.limits.siblings-warn",
         "2",
         "quorum.n",
         "1",

@@ -21,6 +21,7 @@ class SettingsTest {
     @CsvSource({
         "DYNAMO_QUORUM_N, quorum.n",
         "DYNAMO_ANTI_ENTROPY_INTERVAL, anti-entropy.interval",
+        "DYNAMO_ADVANCED_TRANSPORT_GRPC_QUEUE_FRAMES, advanced.transport.grpc.queue-frames",
         "DYNAMO_TRANSPORT_GRPC_TLS_MAX_AGE, transport.grpc.tls.max-age",
         "DYNAMO_STORES_CARTS_EXPIRES_AFTER, stores.carts.expires-after",
         "DYNAMO_STORES_USER__SESSIONS_N, stores.user-sessions.n",

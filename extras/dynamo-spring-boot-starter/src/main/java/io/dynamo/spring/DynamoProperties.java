@@ -70,7 +70,7 @@ final class DynamoProperties {
 
     /** Returns the settings of HTTP sessions, which the library does not know. */
     PluginConfig sessions() {
-        return new PluginConfig(SESSIONS, sessionSettings);
+        return new PluginConfig(SESSIONS, sessionSettings).declareBuiltIn(SESSIONS);
     }
 
     /** Returns whether the properties describe a client, not a node. */

@@ -59,8 +59,8 @@ public final class DynamoSessionAutoConfiguration {
             ObjectProvider<SessionIdGenerator> ids,
             @Qualifier("springSessionConversionService") ObjectProvider<ConversionService> conversion) {
         PluginConfig settings = new DynamoProperties(context.getEnvironment()).sessions();
-        String store = settings.text("store", "sessions");
-        String allowed = settings.text("allowed-classes", "");
+        String store = settings.text("store");
+        String allowed = settings.text("allowed-classes");
         if (!settings.problems().isEmpty()) {
             throw new ConfigException(settings.problems());
         }

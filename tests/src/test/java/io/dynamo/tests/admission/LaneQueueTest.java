@@ -45,7 +45,7 @@ class LaneQueueTest {
                 String.valueOf(QUEUE),
                 "limits.in-flight",
                 String.valueOf(SENT),
-                "read.hedge.min",
+                "advanced.read.hedge.min",
                 "200ms");
     }
 

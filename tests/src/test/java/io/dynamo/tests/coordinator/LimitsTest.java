@@ -21,7 +21,8 @@ class LimitsTest {
 
     @Test
     void siblings_atTheCap_onlyGrowthIsRefused() {
-        try (TestCluster cluster = TestCluster.of(3, "limits.siblings-max", "3", "limits.siblings-warn", "2")) {
+        try (TestCluster cluster =
+                TestCluster.of(3, "limits.siblings-max", "3", "advanced.limits.siblings-warn", "2")) {
             List<Context> receipts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 receipts.add(cluster.text("a").put("k", "v" + i, Context.none()).context());
@@ -41,7 +42,8 @@ class LimitsTest {
 
     @Test
     void siblings_aboveTheCapByMerge_areNeitherDroppedNorUnwritable() {
-        try (TestCluster cluster = TestCluster.of(3, "limits.siblings-max", "3", "limits.siblings-warn", "2")) {
+        try (TestCluster cluster =
+                TestCluster.of(3, "limits.siblings-max", "3", "advanced.limits.siblings-warn", "2")) {
             cluster.network.lose(message -> message.isBetween("a", "b"));
             List<Context> receipts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
@@ -67,7 +69,7 @@ class LimitsTest {
     @Test
     void siblings_aboveTheCap_surviveHandoffAndAntiEntropy() {
         String small =
-                "limits.siblings-max 2 limits.siblings-warn 1 limits.value 1KiB limits.record 1KiB anti-entropy.interval 1m";
+                "limits.siblings-max 2 advanced.limits.siblings-warn 1 limits.value 1KiB limits.record 1KiB anti-entropy.interval 1m";
         try (TestCluster cluster = TestCluster.of(4, small.split(" "))) {
             String key = cluster.keyNotOn("d", 3);
             VersionSet large = write(1, "1").merge(write(2, "2".repeat(5_000))).merge(write(3, "3"));

@@ -135,7 +135,8 @@ class OutcomeTest {
 
     @Test
     void forwardedPut_minted_thenRefusedElsewhere_isUnknown() {
-        try (TestCluster cluster = TestCluster.of(4, "limits.siblings-max", "1", "limits.siblings-warn", "1")) {
+        try (TestCluster cluster =
+                TestCluster.of(4, "limits.siblings-max", "1", "advanced.limits.siblings-warn", "1")) {
             String key = cluster.keyNotOn("d", 3);
             String first = cluster.preferenceList(key).get(0);
             String second = cluster.preferenceList(key).get(1);

@@ -68,7 +68,7 @@ class ReadTest {
     /** Most reads ask R replicas; a sample asks all N, only for read repair. */
     @Test
     void sampledRead_asksAllReplicasAndRepairsTheStaleOne() {
-        try (TestCluster cluster = TestCluster.of(3, "read.repair-sample", "1.0")) {
+        try (TestCluster cluster = TestCluster.of(3, "advanced.read.repair-sample", "1.0")) {
             Context seen = cluster.text("a")
                     .put("k", "old", Context.none(), Option.w(3))
                     .context();
@@ -93,7 +93,7 @@ class ReadTest {
 
     @Test
     void unsampledRead_asksNoMoreThanR() {
-        try (TestCluster cluster = TestCluster.of(3, "read.repair-sample", "0")) {
+        try (TestCluster cluster = TestCluster.of(3, "advanced.read.repair-sample", "0")) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
 
             cluster.text("a").get("k");
@@ -161,7 +161,7 @@ class ReadTest {
 
     @Test
     void failedReplica_nextOneIsAskedAtOnce() {
-        try (TestCluster cluster = TestCluster.of(3, "read.hedge.min", "200ms", "cache.bytes", "0B")) {
+        try (TestCluster cluster = TestCluster.of(3, "advanced.read.hedge.min", "200ms", "cache.bytes", "0B")) {
             cluster.text("a").put("k", "one", Context.none(), Option.w(3));
             String first = cluster.preferenceList("k").get(0).equals("a")
                     ? cluster.preferenceList("k").get(1)

@@ -319,7 +319,7 @@ class HandoffTest {
      */
     @Test
     void largeHints_toASlowTarget_stayWithinTheMemoryLimit() {
-        try (TestCluster cluster = TestCluster.of(3, "background.bytes", "8MiB", "hints.rate", "1GiB")) {
+        try (TestCluster cluster = TestCluster.of(3, "advanced.background.bytes", "8MiB", "hints.rate", "1GiB")) {
             cluster.kill("c");
             cluster.noticeSilence();
             for (int i = 0; i < 40; i++) {

@@ -88,7 +88,9 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(
                 nodes,
                 with(
-                        DynamoConfig.empty().with("read.repair-sample", 0).with("anti-entropy.interval", "off"),
+                        DynamoConfig.empty()
+                                .with("advanced.read.repair-sample", 0)
+                                .with("anti-entropy.interval", "off"),
                         settings));
     }
 

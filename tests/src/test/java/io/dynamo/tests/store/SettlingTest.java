@@ -35,7 +35,7 @@ class SettlingTest {
     private static final String[] SETTINGS = {
         "anti-entropy.interval",
         "off",
-        "read.repair-sample",
+        "advanced.read.repair-sample",
         "0",
         "write-id.retention",
         "2s",

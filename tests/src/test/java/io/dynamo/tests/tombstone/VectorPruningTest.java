@@ -35,7 +35,7 @@ class VectorPruningTest {
         String[] settings = {
             "anti-entropy.interval", "1d",
             "tombstones.purge-interval", "5s",
-            "version-vector.prune-threshold", "4",
+            "advanced.version-vector.prune-threshold", "4",
             "session.lifetime", "1m",
             "clock.skew-max", "1s",
             "message.lifetime", "5s"
@@ -383,13 +383,13 @@ class VectorPruningTest {
 
     @Test
     void pruningOff_keepsEntries_butStillVotes() {
-        try (TestCluster cluster = cluster(3, "version-vector.prune-threshold", "off")) {
+        try (TestCluster cluster = cluster(3, "advanced.version-vector.prune-threshold", "off")) {
             runs(cluster, "a", "k", 5);
             cluster.time.run(LONG_ENOUGH);
             assertThat(entries(cluster, "a", "k")).isEqualTo(5);
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
 
-            cluster.restart(firstOwner(cluster, "k"), "version-vector.prune-threshold", "4");
+            cluster.restart(firstOwner(cluster, "k"), "advanced.version-vector.prune-threshold", "4");
             overwrite(cluster, firstOwner(cluster, "k"), "k", "w");
             cluster.time.run(LONG_ENOUGH);
 

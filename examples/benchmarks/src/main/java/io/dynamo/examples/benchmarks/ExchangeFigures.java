@@ -33,7 +33,7 @@ public final class ExchangeFigures {
             .with("anti-entropy.interval", "off")
             .with("anti-entropy.rate", "1GiB")
             .with("tombstones.purge-interval", "off")
-            .with("version-vector.prune-threshold", "off")
+            .with("advanced.version-vector.prune-threshold", "off")
             .with("storage.memory.max-bytes", "1GiB");
 
     private final LocalCluster cluster;

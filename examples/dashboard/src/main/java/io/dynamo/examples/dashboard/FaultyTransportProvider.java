@@ -40,7 +40,10 @@ public final class FaultyTransportProvider implements TransportProvider {
 
     private static Transport inner(String name, PluginConfig config, Identity identity, ClusterFaults faults) {
         if (name.equals(MEMORY)) {
-            return new MemoryTransport(faults.name(), (int) config.number("port", 0, 0, 65_535));
+            return new MemoryTransport(
+                    faults.name(),
+                    config.declare("port", "a whole number from 0 to 65535", "0")
+                            .number("port"));
         }
         return Plugins.load(TransportProvider.class)
                 .filter(provider -> provider.name().equals(name) && !name.equals(NAME))

@@ -35,9 +35,9 @@ public final class SlowStorageProvider implements StorageProvider {
                 .with(PREFIX + "inner", engine)
                 .with(PREFIX + "faults", faults.name());
         for (Map.Entry<String, Setting> setting : config.settings().entrySet()) {
-            if (setting.getKey().startsWith(own)) {
-                String name = setting.getKey().substring(own.length());
-                wrapped = wrapped.with(PREFIX + name, setting.getValue().text());
+            if (setting.getKey().contains(own)) {
+                String name = setting.getKey().replace(own, PREFIX);
+                wrapped = wrapped.with(name, setting.getValue().text());
             }
         }
         return wrapped;

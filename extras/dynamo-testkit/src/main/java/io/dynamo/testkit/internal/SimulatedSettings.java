@@ -96,8 +96,7 @@ public final class SimulatedSettings {
                         purgeEvery,
                         Optional.of(profile.bounds().pruneThreshold()).filter(entries -> entries > 0)),
                 store(profile, StoreMode.UNDECIDED),
-                stores(profile),
-                new TreeMap<>());
+                stores(profile));
     }
 
     public static Duration idTtl(SimulationProfile.Bounds bounds) {
@@ -131,13 +130,6 @@ public final class SimulatedSettings {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new NodeSettings.RequestDefaults(
-                        Optional.of(shape.r()),
-                        Optional.of(shape.w()),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(Duration.ofSeconds(1)),
-                        Optional.empty()));
+                new NodeSettings.RequestDefaults(shape.r(), shape.w(), 0, 0, 0, Duration.ofSeconds(1), false));
     }
 }
