@@ -12,6 +12,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
@@ -138,30 +139,49 @@ final class TypedStore<V> implements Store<V> {
     private Call<WriteResult> write(String key, @Nullable V value, Context context, Option... options) {
         Operation<WriteResult> write = operation(value == null ? Verb.DELETE : Verb.PUT, key, options);
         byte[] encoded = value == null ? null : encode(value);
-        return new Call<>(
-                write, () -> Operation.sendOnce(write, named(write, value, encoded, context), write.timeoutNanos));
+        return new Call<>(write, () -> send(write, value, encoded, context, write.timeoutNanos));
     }
 
-    /** Returns the write of an operation. A delete clears the documents that its context has seen (ADR 0045). */
-    private Write named(Operation<?> operation, @Nullable V value, byte @Nullable [] encoded, Context context) {
+    /** Sends a put or a delete. If the floor has passed the stamp of a delete, reads the floor and stamps it again (ADR 0046). */
+    private Step<WriteResult> send(
+            Operation<WriteResult> operation,
+            @Nullable V value,
+            byte @Nullable [] encoded,
+            Context context,
+            long leftNanos) {
         Siblings read = context instanceof DocumentContext seen ? seen.read : null;
         Write write = operation.named(encoded, read == null ? context : read.context(), value instanceof DocumentValue);
         if (value != null || read == null) {
-            return write;
+            return Operation.sendOnce(operation, write, leftNanos);
         }
+        return operation.send(
+                clearing(operation, write, read, read.floorMillis()), leftNanos, Step.Done::new, failure -> {
+                    long halfNanos = operation.leftNanos() / 2;
+                    if (!(failure instanceof WriteIdException) || operation.unconfirmed != null || halfNanos <= 0) {
+                        throw failure;
+                    }
+                    return Step.await(
+                            bytes.get(operation.key, operation.options, halfNanos),
+                            now -> Operation.sendOnce(
+                                    operation, clearing(operation, write, read, now.floorMillis()), halfNanos));
+                });
+    }
+
+    /** Makes a delete clear the documents that its context has seen (ADR 0045). */
+    private Write clearing(Operation<?> operation, Write delete, Siblings read, long floorMillis) {
         return Remains.seenBy(read)
                 .map(seen -> {
-                    // Only operations that take turns may share an actor. A retry may have read more, so the id is a
-                    // new one.
+                    // Only operations that take turns may share an actor.
                     boolean isInTurn = operation instanceof QueuedOperation;
                     Document.Dot previous = isInTurn ? documents.lastDot(operation.key) : null;
-                    Document.Stamped cleared = seen.clear().stamp(stores.newWriteId(), read.floorMillis(), previous);
+                    // A retry may have read more, so the id is a new one.
+                    Document.Stamped cleared = seen.clear().stamp(stores.newWriteId(), floorMillis, previous);
                     if (isInTurn) {
                         documents.replaceDot(operation.key, previous, cleared.dot());
                     }
-                    return write.leaving(cleared);
+                    return delete.leaving(cleared);
                 })
-                .orElse(write);
+                .orElse(delete);
     }
 
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
@@ -173,10 +193,7 @@ final class TypedStore<V> implements Store<V> {
                 replace,
                 () -> replace.inTurn(() -> Step.await(
                         bytes.get(key, replace.options, replace.timeForRequest()),
-                        read -> Operation.sendOnce(
-                                replace,
-                                named(replace, value, encoded, DocumentContext.of(read)),
-                                replace.timeForRequest()))));
+                        read -> send(replace, value, encoded, DocumentContext.of(read), replace.timeForRequest()))));
     }
 
     private Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {

@@ -23,7 +23,7 @@ class VersionSetCodecTest {
     private static final Actor B = new Actor(-2, 3, 300);
 
     @ParameterizedTest
-    @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "largest-numbers"})
+    @ValueSource(strings = {"empty", "one-value", "siblings-and-gaps", "remains", "largest-numbers"})
     void set_matchesItsGoldenBytes(String name) {
         VersionSet set = goldenSets(name);
         byte[] golden = Golden.check("version-set-" + name, set.encoded());
@@ -52,6 +52,10 @@ class VersionSetCodecTest {
                                 new Version(new Dot(A, 2), 7, 1_800_000_000_000L, id, new byte[0]),
                                 new Version(new Dot(A, 5), 8, 0, id, (byte[]) null),
                                 new Version(new Dot(B, 2), 9, 0, id, "value".getBytes(StandardCharsets.UTF_8))));
+            case "remains" ->
+                VersionSet.of(
+                        CausalContext.EMPTY,
+                        List.of(new Version(new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}))));
             case "largest-numbers" ->
                 VersionSet.of(
                         CausalContext.of(List.of(new Dot(new Actor(-1, -1, -1), Long.MAX_VALUE - 1)), List.of()),

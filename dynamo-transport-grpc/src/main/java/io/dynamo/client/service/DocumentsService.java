@@ -146,9 +146,10 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
         switch (change.getChangeCase()) {
             case SET -> patch.set(path, change.getSet());
             case REMOVE -> {
-                if (change.getRemove()) {
-                    patch.remove(path);
+                if (!change.getRemove()) {
+                    throw new IllegalArgumentException("the change of " + path + " has remove = false; allowed: true");
                 }
+                patch.remove(path);
             }
             case ADD_ELEMENT -> patch.addElement(path, change.getAddElement());
             case REMOVE_ELEMENT -> patch.removeElement(path, change.getRemoveElement());

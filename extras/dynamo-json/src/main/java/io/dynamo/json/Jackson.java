@@ -3,6 +3,7 @@ package io.dynamo.json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -15,9 +16,11 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.BeanDescription.Supplier;
 import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
@@ -52,7 +55,10 @@ final class Jackson {
                 StreamReadConstraints.builder().maxNestingDepth(READ_DEPTH_MAX).build();
         return JsonMapper.builder(
                         JsonFactory.builder().streamReadConstraints(limits).build())
-                .addModule(new SimpleModule().setSerializerModifier(new CollectionWriters()))
+                .addModule(new SimpleModule()
+                        .setSerializerModifier(new CollectionWriters())
+                        .addKeySerializer(Locale.class, new LocaleKeyWriter())
+                        .addKeyDeserializer(Locale.class, new LocaleKeyReader()))
                 .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED, JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -80,6 +86,21 @@ final class Jackson {
                 || !isNatural && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class))) {
             throw new IllegalArgumentException(field + " is a " + type.toCanonical()
                     + ", whose order would be lost; allowed: a List, a Set, a Map, or one sorted by natural order");
+        }
+    }
+
+    /** Writes a language tag. Jackson reads its own form of a key with a script, such as zh-Hant, as another locale. */
+    private static final class LocaleKeyWriter extends ValueSerializer<Locale> {
+        @Override
+        public void serialize(Locale key, JsonGenerator out, SerializationContext context) {
+            out.writeName(key.toLanguageTag());
+        }
+    }
+
+    private static final class LocaleKeyReader extends KeyDeserializer {
+        @Override
+        public Locale deserializeKey(String key, DeserializationContext context) {
+            return Locale.forLanguageTag(key.replace('_', '-'));
         }
     }
 

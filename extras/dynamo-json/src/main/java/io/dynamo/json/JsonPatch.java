@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -55,6 +56,7 @@ final class JsonPatch implements JsonDocuments.Patch {
 
     @Override
     public void remove(String path) {
+        checkParents(path);
         document = document.remove(path);
     }
 
@@ -76,11 +78,12 @@ final class JsonPatch implements JsonDocuments.Patch {
 
     @Override
     public void removeElement(String path, String json) {
+        checkParents(path);
         String value = valueOf(parse(path, json));
         List<String> names =
                 isSet(path) ? sets.computeIfAbsent(path, this::namesByValue).remove(value) : null;
         if (names != null) {
-            names.forEach(name -> remove(Document.path(path, name)));
+            names.forEach(name -> document = document.remove(Document.path(path, name)));
         }
     }
 
@@ -136,14 +139,22 @@ final class JsonPatch implements JsonDocuments.Patch {
         return false;
     }
 
-    /** Creates an object for each missing or null ancestor. A change below any other value would never be shown. */
     private void createParents(String path) {
+        forMissingParents(path, ancestor -> write(ancestor, Document.BRANCH));
+    }
+
+    private void checkParents(String path) {
+        forMissingParents(path, ancestor -> {});
+    }
+
+    /** Visits each ancestor that is missing or null. The others must be objects, or the change would have no effect. */
+    private void forMissingParents(String path, Consumer<String> action) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String ancestor = path.substring(0, end);
             if (!StoredForm.isObject(document, ancestor)) {
                 JsonNode value = StoredForm.read(document, ancestor);
                 require(StoredForm.isAbsent(value), ancestor, value, "an object");
-                write(ancestor, Document.BRANCH);
+                action.accept(ancestor);
             }
         }
     }

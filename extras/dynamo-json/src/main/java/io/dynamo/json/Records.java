@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *   <li>Concurrent changes of different fields, set elements and map entries all survive, at any depth. Of two changes
  *       of the same one, the later wins. A list, an array or a {@link Whole} is one value.
  *   <li>A {@link Sum} counts each acknowledged update exactly once.
- *   <li>Removing a nested record wins over a concurrent change inside it.
+ *   <li>Setting an element or entry wins over its concurrent removal. Removing a nested record wins over a concurrent
+ *       change inside it.
  *   <li>A class keeps the stored fields that it does not have. It reads those that are not stored yet from the initial record.
  * </ul>
  *

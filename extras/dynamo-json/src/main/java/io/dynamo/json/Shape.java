@@ -63,6 +63,10 @@ sealed interface Shape {
         boolean replace(String path, JsonNode before, String value) {
             if (!before.isMissingNode() && value.equals(Jackson.text(before))) {
                 keep(path, value);
+                if (before.isNull()) {
+                    // A concurrent change inside the part lies hidden below the null.
+                    stored.children(path).forEach(name -> remove(path, name));
+                }
                 return false;
             }
             set(path, value);

@@ -167,6 +167,17 @@ class ErasingTest {
         assertOnlyChanges();
     }
 
+    @Test
+    void changeInsideAPartThatBecameNull_leavesWithTheNextUpdate() {
+        Profile erased = new Profile("", 0, null, null);
+        updateBeside(() -> profiles("b").update("k", old -> erased));
+
+        profiles("b").update("k", old -> erased);
+
+        assertThat(new String(raw("b").get("k").value().orElseThrow(), ISO_8859_1))
+                .doesNotContain("Quay", "bob");
+    }
+
     private void assertOnlyChanges() {
         assertThat(profiles("b").get("k")).contains(CHANGES);
         assertThat(profiles("c").scan("")).containsExactly(Map.entry("k", CHANGES));

@@ -260,4 +260,15 @@ class RecordTypesTest {
     private static <R extends Record> R read(Document stored, R initial) {
         return new RecordMapper<>("s", initial).read("k", stored);
     }
+
+    @Test
+    void localeWithAScript_isReadBack_asKeyAndValue() {
+        record Fallbacks(Map<Locale, Locale> next) {}
+        Locale taiwan = Locale.forLanguageTag("zh-Hant-TW");
+        Fallbacks all = new Fallbacks(Map.of(taiwan, Locale.US, Locale.US, Locale.ROOT, Locale.ROOT, taiwan));
+        RecordMapper<Fallbacks> mapper = new RecordMapper<>("s", new Fallbacks(Map.of()));
+
+        assertThat(mapper.read("k", mapper.change("k", Document.EMPTY, old -> all)))
+                .isEqualTo(all);
+    }
 }

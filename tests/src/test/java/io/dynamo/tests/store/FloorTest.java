@@ -103,6 +103,39 @@ class FloorTest {
     }
 
     @Test
+    void delete_whenTheFloorLeapsBetweenReadAndWrite_isSentAgain() {
+        String forwarded = cluster.keyNotOn("a", 3);
+        add(forwarded);
+        long leap =
+                cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
+        cluster.network.lose(sent -> {
+            if (sent.message().toString().contains("WriteCommand")) {
+                ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+            }
+            return false;
+        });
+
+        store.delete(forwarded);
+
+        assertThat(floor("a")).isEqualTo(leap);
+        assertThat(store.get(forwarded).value()).isEmpty();
+    }
+
+    @Test
+    void delete_withAContextFromBeforeTheFloorLeapt_takesOnlyWhatItHasSeen() {
+        add("k");
+        Context seen = store.get("k").context();
+        add("k");
+        long leap =
+                cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
+        ALL.forEach(id -> cluster.core(id).floor().raise(leap));
+
+        store.delete("k", seen);
+
+        assertThat(store.get("k").value().orElseThrow().sum("/n")).isOne();
+    }
+
+    @Test
     void put_stampedBelowTheFloor_isRefused_unlessItWasApplied() {
         long now = cluster.core("a").runtime().wallMillis();
         WriteId applied = new WriteId(now, 1);
