@@ -47,6 +47,11 @@ final class SourceRules {
 
     private SourceRules() {}
 
+    /** Counts the lines that are not comments, imports or blank. */
+    static long linesOfCode(String source) {
+        return source.lines().filter(NO_CODE.asPredicate().negate()).count();
+    }
+
     /**
      * Returns what is wrong with a source.
      *
@@ -77,7 +82,7 @@ final class SourceRules {
         sources.forEach((path, source) -> {
             files.add(new Source(path, source));
             found.addAll(TextRules.violations(path, source));
-            long lines = source.lines().filter(NO_CODE.asPredicate().negate()).count();
+            long lines = linesOfCode(source);
             if (lines > FILE_LINES_MAX) {
                 found.add("%s: %d lines of code, at most %d: split the file by subject"
                         .formatted(path, lines, FILE_LINES_MAX));
