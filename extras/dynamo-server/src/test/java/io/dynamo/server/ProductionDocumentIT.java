@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code docs/production.md} in a shell, with the certificates of {@code docs/tls.md}. All hosts are this machine. */
+/** Runs the first section of {@code docs/operations.md} in a shell, with the certificates of {@code docs/tls.md}. All hosts are this machine. */
 @Timeout(600)
 @Tag("deep")
 @Tag("nightly")
@@ -52,8 +52,9 @@ class ProductionDocumentIT {
 
     @Test
     void cluster_isFoundedRestartedAndSaved() throws IOException {
+        String all = Files.readString(DOCS.resolve("operations.md"));
         String page = Pattern.compile("db(\\d):7101")
-                .matcher(Files.readString(DOCS.resolve("production.md")))
+                .matcher(all.substring(0, all.indexOf("\n## Start")))
                 .replaceAll(node -> "127.0.0.1:" + port("db" + node.group(1)));
         Iterator<String> scripts = blocks("sh", page).iterator();
         String serve = scripts.next();

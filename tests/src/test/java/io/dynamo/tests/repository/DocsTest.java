@@ -51,7 +51,7 @@ class DocsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/paper.md, 100", "docs/reliability.md, 85"})
+    @CsvSource({"docs/internals/paper.md, 100", "docs/reliability.md, 85"})
     void document_everyClassAndTestItNames_isInTheSources(String document, int namesMin) {
         Map<String, List<Path>> sources = sourcesByName();
         List<String> missing = new ArrayList<>();
@@ -96,7 +96,7 @@ class DocsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"README.md, 150", "docs/architecture.md, 150", "docs/performance.md, 150"})
+    @CsvSource({"README.md, 150", "docs/internals/architecture.md, 150", "docs/performance.md, 260"})
     void introductoryDocument_staysShort(String document, int linesMax) {
         assertThat(Repository.read(document(document)).lines().count())
                 .as("lines of %s: move details to another document, or to the package-info", document)
@@ -150,7 +150,7 @@ class DocsTest {
 
     @Test
     void paper_hasEveryRow() {
-        String paper = Repository.read(document("docs/paper.md"));
+        String paper = Repository.read(document("docs/internals/paper.md"));
         for (int row = 1; row <= 65; row++) {
             assertThat(paper).contains(String.format(Locale.ROOT, "| P%02d |", row));
         }

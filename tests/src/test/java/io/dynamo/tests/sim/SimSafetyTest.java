@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Simulates clusters with faults and checks all invariants; docs/simulation.md says how to run other seeds. */
+/** Simulates clusters with faults and checks all invariants; CONTRIBUTING.md says how to run other seeds. */
 class SimSafetyTest {
 
     @Test

@@ -1,4 +1,4 @@
-/** Benchmarks of single components, and programs that measure whole clusters for {@code docs/measurements.md}. */
+/** Benchmarks of single components, and programs that measure whole clusters for {@code docs/performance.md}. */
 @NullMarked
 package io.dynamo.examples.benchmarks;
 
