@@ -12,18 +12,18 @@ import io.dynamo.api.admin.Health;
 public interface Dynamo extends AutoCloseable {
 
     /**
-     * Opens a typed store. The first opening in the cluster defines its mode: {@code lww} if the reconciler is
-     * {@link Reconciler#lastWriteWins()}, else {@code siblings}.
+     * Opens a typed store. The first call anywhere in the cluster defines the store's mode: {@code lww} if the
+     * reconciler is {@link Reconciler#lastWriteWins()}, else {@code siblings}.
      *
-     * <p>If a store is opened more than once, pass the same codec and reconciler objects each time.
-     * Keep a method reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object.
-     * Only {@link Codec#bytes()} without a merge function, as tools use it, may be open beside another codec.
+     * <p>If a store is opened more than once, pass the same codec and reconciler objects each time. Keep a method
+     * reference such as {@code Cart::merge} in a constant, since each evaluation may create a new object. There is one
+     * exception, for tools: a store can also be opened with {@link Codec#bytes()} and no merge function.
      *
      * @param name any name; the configuration need not mention it
      * @throws IllegalStateException if the store was opened before with another codec or reconciler, and not
      *     dropped since
-     * @throws IllegalArgumentException if the name is not valid, or if the cluster has defined the store with
-     *     another mode or N than the reconciler or this node's configuration has
+     * @throws IllegalArgumentException if the name is not valid, or if the store's mode or N in the cluster conflicts
+     *     with the reconciler or this node's configuration
      */
     <V> Store<V> store(String name, Codec<V> codec, Reconciler<V> reconciler);
 

@@ -72,7 +72,7 @@ public final class DynamoConfig {
     }
 
     /**
-     * Returns a copy of this configuration with one setting replaced, which was read from elsewhere.
+     * Returns a copy of this configuration with one setting replaced, and records where it came from.
      *
      * @param origin the place where it was set, for messages
      */

@@ -55,7 +55,8 @@ public abstract sealed class DynamoException extends RuntimeException
     }
 
     /**
-     * Returns the id of the failed write. Retry with {@link Option#retryOf} to settle its outcome without writing twice.
+     * Returns the id of the failed write. Retry with {@link Option#retryOf} to resolve its outcome without writing
+     * twice.
      *
      * @return the id; always present if the outcome of a single write is {@link Outcome#UNKNOWN}, and empty for a read
      */

@@ -14,8 +14,8 @@ public interface DynamoNode extends Dynamo {
 
     /**
      * Opens a node from a HOCON, JSON or properties file. Opens its storage, binds its transport, and waits up to
-     * {@code cluster.ready-timeout} until enough members are reachable for a quorum. The node may then still recover
-     * data: before another node is stopped, wait until {@link io.dynamo.api.admin.Health#ready()}.
+     * {@code cluster.ready-timeout} until enough members are reachable for a quorum. The node may still be recovering
+     * data when this returns. Before you stop another node, wait until {@link io.dynamo.api.admin.Health#ready()}.
      *
      * @throws ConfigException if the configuration is wrong; lists every problem found
      * @throws StorageFailedException if the storage cannot be opened or is damaged

@@ -43,12 +43,13 @@ public interface LocalCluster extends AutoCloseable {
     /**
      * Starts one more node, which joins the cluster and gets its share of the data. Add one node at a time.
      *
-     * @return the new node, with the next letter that no node has had as its id; it serves, and copies its data meanwhile
+     * @return the new node, whose id is the next unused letter; it serves requests while it copies its data
      */
     DynamoNode add();
 
     /**
-     * Has a node hand its data over, then stops it. A killed node is removed, and its data is copied from the others.
+     * Moves a node's data to the other nodes, then stops it. A killed node is removed, and its data is copied from the
+     * others.
      *
      * @throws IllegalArgumentException if it is the last node
      * @throws IllegalStateException if no majority of the nodes agrees within 20 s

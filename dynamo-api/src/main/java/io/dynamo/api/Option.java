@@ -84,13 +84,16 @@ public final class Option {
     /**
      * Makes the value that a put or an update writes expire at a fixed time; see {@link #expiresAfter}.
      *
-     * @param end the time, from 1970 to the year 9999; it is cut to whole milliseconds
+     * @param end the time, from 1970 to the year 9999; it is truncated to whole milliseconds
      */
     public static Option expiresAt(Instant end) {
         return new Option(to -> to.expiresAt(end));
     }
 
-    /** Keeps the value that a put or an update writes forever, whatever the store or the former value says. */
+    /**
+     * Keeps the value that a put or an update writes forever, regardless of the store's setting or the previous value's
+     * expiry.
+     */
     public static Option neverExpires() {
         return new Option(RequestOptions.Builder::neverExpires);
     }
@@ -146,8 +149,8 @@ public final class Option {
     }
 
     /**
-     * Names the first attempt of a write, so that it can be retried with {@link #retryOf}. Costs nothing, because no
-     * earlier attempt is looked up. Not for {@code update}, which names its own write.
+     * Assigns an id to the first attempt of a write, so that it can be retried with {@link #retryOf}. Costs nothing,
+     * because no earlier attempt is looked up. Not for {@code update}, which assigns its own id.
      *
      * @param id a new id, whose random bits no other write uses
      */

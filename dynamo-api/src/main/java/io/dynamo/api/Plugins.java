@@ -33,7 +33,7 @@ public final class Plugins {
     }
 
     /**
-     * Describes the providers that {@link #load} has ignored, for the message that a provider was not found.
+     * Describes the providers that {@link #load} has ignored, for use in a "provider not found" message.
      *
      * @return the end of a sentence; empty if all were usable
      */

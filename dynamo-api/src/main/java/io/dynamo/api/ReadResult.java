@@ -57,8 +57,8 @@ public interface ReadResult<V> {
     List<String> answered();
 
     /**
-     * Returns whether this read may be older than what its session has seen. That is possible only if the versions that
-     * it lacks are older than {@code session.lifetime}.
+     * Returns whether this read may be older than data that its session has already seen. That is possible only if the
+     * versions that it lacks are older than {@code session.lifetime}.
      *
      * @return false if it is not older, or if no {@link Option#session} was given
      */

@@ -32,7 +32,8 @@ public interface Reconciler<V> {
 
     /**
      * Returns the policy that keeps the value with the highest timestamp (Dynamo §4.4, "last write wins"). All other
-     * concurrent writes are lost. It gives a new store the mode {@code lww}, and opens no store that keeps siblings.
+     * concurrent writes are lost. It gives a new store the mode {@code lww}, and cannot open a store that keeps
+     * siblings.
      *
      * @return the policy, always the same object
      */

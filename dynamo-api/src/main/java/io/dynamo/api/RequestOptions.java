@@ -42,7 +42,7 @@ public record RequestOptions(
         boolean restored,
         boolean trace) {
 
-    /** The options of an operation without any. */
+    /** No options. */
     public static final RequestOptions NONE = new Builder(null).build();
 
     /** The operations, each with the options that apply to it besides the timeouts. */
@@ -127,7 +127,7 @@ public record RequestOptions(
         }
     }
 
-    /** {@return an option that makes several settings at once} It passes a remote client's options to a typed store. */
+    /** {@return an option that sets several options at once} It passes a remote client's options to a typed store. */
     public static Option asOption(Consumer<Builder> setter) {
         return new Option(setter);
     }
@@ -165,7 +165,7 @@ public record RequestOptions(
         private boolean restored;
         private boolean trace;
 
-        /** Begins the options of an operation. Without a verb, all options apply. */
+        /** Creates a builder for an operation. Without a verb, all options apply. */
         public Builder(@Nullable Verb verb) {
             this.verb = verb;
         }

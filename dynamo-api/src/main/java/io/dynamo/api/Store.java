@@ -68,8 +68,8 @@ public interface Store<V> {
     Optional<V> update(String key, UnaryOperator<Optional<V>> change, Option... options);
 
     /**
-     * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives. Of a
-     * {@link io.dynamo.api.document.Document}, a concurrent update keeps only what it has changed itself.
+     * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives. If the
+     * value is a {@link io.dynamo.api.document.Document}, only the changes made by the concurrent update survive.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      */
@@ -78,8 +78,9 @@ public interface Store<V> {
     /**
      * Deletes the versions that the context covers. A concurrent write survives.
      *
-     * <p>Of a document, a concurrent update keeps only what it has changed itself, if the context is the object that a
-     * read returned. With a token or the context of a write, an update that reaches the coordinator first keeps it all.
+     * <p>If the value is a document, pass the context object that a read returned: then only the changes made by a
+     * concurrent update survive. With a token or a write's context, the whole document survives if the update reaches
+     * the coordinator first.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param context the context of the read that this delete builds on
@@ -101,22 +102,23 @@ public interface Store<V> {
      *
      * <p>Keys that begin with the same <i>group</i> in braces, such as <code>{alice}</code>, share a partition. If the
      * prefix begins with a whole group, the entries come in the order of their keys' UTF-8 bytes, and a page costs one
-     * request. Any other prefix visits every partition, in an order that is fixed but means nothing. Braces that are
-     * empty, not closed or not at the start are ordinary characters.
+     * request. Any other prefix visits every partition, in a fixed but arbitrary order. Braces that are empty, not
+     * closed or not at the start are ordinary characters.
      *
-     * <p>A scan is not a snapshot: it may or may not show a write that runs beside it. It asks R primaries and no
-     * fallbacks, so it may miss a write that still waits as a hint.
+     * <p>A scan is not a snapshot: it may or may not show a concurrent write. It asks R primaries and no fallbacks, so
+     * it may miss a write that is so far stored only as a hint.
      *
      * @param prefix the beginning of the keys; empty for the whole store
      * @param options {@link Option#after} continues an earlier scan
      * @return the entries that have a value, read lazily
      * @throws QuorumException while reading, if a partition has too few primaries; a partial scan never looks complete
-     * @throws ValueException when the value of an entry is asked for, and the codec cannot read it; the scan can go on
+     * @throws ValueException when the value of an entry is asked for, and the codec cannot read it; the scan can
+     *     continue
      */
     Stream<Entry<V>> scan(String prefix, Option... options);
 
     /**
-     * Reads many keys at once. It holds itself back, retries and fails as {@link #putAll} does.
+     * Reads many keys at once. Throttling, retries and failures work as in {@link #putAll}.
      *
      * @param options the options of each read
      * @return the reads, and the keys that failed
@@ -124,18 +126,19 @@ public interface Store<V> {
     BulkReadResult<V> getAll(Collection<String> keys, Option... options);
 
     /**
-     * Writes many entries as fast as the cluster takes them, each as {@link #put(String, Object, Option...)} does. So a
-     * second run makes no siblings, and of two entries with one key the later wins. It is not atomic.
+     * Writes many entries as fast as the cluster takes them, each as {@link #put(String, Object, Option...)} does. So
+     * running it again creates no siblings. If two entries have the same key, the later one wins. It is not atomic.
      *
-     * <p>It keeps up to 128 writes in flight, and fewer when nodes are overloaded. A key that gets no quorum or no answer
-     * is tried once more. A key fails for overload only after ten seconds in which no key succeeded.
+     * <p>It keeps up to 128 writes in flight, and fewer when nodes are overloaded. A key that gets no quorum or no
+     * answer is tried once more. Overload fails a key only after ten seconds in which no key succeeded.
      *
-     * <p>An entry that is not valid, or an exception of the stream, ends the call with that exception, once the writes in
-     * flight have ended. An interrupt ends it at once with {@link UnavailableException}. Earlier entries may be stored.
+     * <p>If an entry is invalid or the stream throws, the call waits for the writes in flight and then throws. An
+     * interrupt ends it at once with {@link UnavailableException}. Earlier entries may be stored.
      *
      * @param entries read lazily on the calling thread, and not closed
      * @param options the options of each write
-     * @return how many entries were written, and the keys that failed. Check it: a failed key throws nothing
+     * @return how many entries were written, and the keys that failed. Check it: a failed key does not cause an
+     *     exception
      */
     BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
 

@@ -1,10 +1,10 @@
 package io.dynamo.api;
 
 /**
- * Thrown when the id of a write cannot be used: it is too old or too far in the future, belongs to another key, or names
- * an update that is not remembered. An id is also too old for a document that may have been settled beyond its time.
- * This attempt has changed nothing. If it was a retry, the outcome of the first attempt
- * stays {@link Outcome#UNKNOWN}, and no further retry will settle it: read the key.
+ * Thrown when the id of a write cannot be used: it is too old or too far in the future, belongs to another key, or
+ * names an update that is not remembered. For a document, an id is also too old if the document may already be settled
+ * past the id's timestamp. This attempt has changed nothing. If it was a retry, the outcome of the first attempt stays
+ * {@link Outcome#UNKNOWN}, and no further retry will resolve it: read the key.
  */
 public final class WriteIdException extends DynamoException {
     private static final long serialVersionUID = 1L;

@@ -55,7 +55,8 @@ final class Bulk<I, R> {
     private final Single<I, R> single;
     private final BiConsumer<String, R> succeeded;
 
-    // The keys that are in flight or wait for another attempt. A second entry of such a key holds up the source.
+    // The keys that are in flight or wait for another attempt. Reading the source pauses at a second entry for such a
+    // key.
     private final Set<String> open = new HashSet<>();
     private final Queue<Attempt<I>> again = new ArrayDeque<>();
     private final Queue<Runnable> ended = new ConcurrentLinkedQueue<>();
@@ -128,7 +129,10 @@ final class Bulk<I, R> {
         }
     }
 
-    /** Settles the operations that have ended, and begins more. Returns when to call again; null after the last one. */
+    /**
+     * Handles finished operations and starts more. Returns a future that signals when to call again; null when all are
+     * done.
+     */
     private @Nullable CompletableFuture<Void> advance() {
         CompletableFuture<Void> next = new CompletableFuture<>();
         wake = next;

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Prepares {@code getAll} and {@code putAll}: the operations, and the result that sums them up. */
+/** Prepares {@code getAll} and {@code putAll}: the operations, and their combined result. */
 record BulkCall<T>(Bulk<?, ?> bulk, Supplier<T> summary) {
 
     static <V> BulkCall<BulkReadResult<V>> getAll(TypedStore<V> store, List<String> keys, Option... options) {

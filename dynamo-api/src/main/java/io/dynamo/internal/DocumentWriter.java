@@ -16,7 +16,7 @@ final class DocumentWriter {
     private static final long LAG_MILLIS = 130_000;
 
     private final Stores stores;
-    // The key that was used least recently comes first. Forgetting it costs an actor.
+    // In least-recently-used order. After a key is evicted, its next update needs a new actor.
     private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
     private volatile long completeMillis;
     private volatile long pausedUntilNanos;
@@ -48,7 +48,10 @@ final class DocumentWriter {
         return document.needsSettling(isPaused ? completeMillis : nowMillis(floorMillis) - LAG_MILLIS);
     }
 
-    /** Notes how far a complete read came; 0 if it failed. For a second, only documents that this would help get another. */
+    /**
+     * Records the time up to which a read was complete; 0 if it failed. For the next second, only documents that need
+     * settling at that time get another complete read.
+     */
     void readUpTo(long beforeMillis) {
         completeMillis = beforeMillis;
         pausedUntilNanos = stores.runtime.nanoTime() + PAUSE_NANOS;

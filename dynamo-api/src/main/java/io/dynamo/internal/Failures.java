@@ -26,7 +26,7 @@ public final class Failures {
         return failure instanceof RuntimeException runtime ? runtime : new CompletionException(failure);
     }
 
-    /** Restates the failure of one attempt, given that this or an earlier attempt of the write may have been applied. */
+    /** Gives a failure the outcome UNKNOWN, because this or an earlier attempt of the write may have been applied. */
     public static DynamoException asUnknown(WriteId id, DynamoException failure) {
         if (failure.outcome() == Outcome.UNKNOWN && failure.writeId().isPresent()) {
             return failure;

@@ -32,7 +32,7 @@ public final class OperationLimit {
         this.shed = shed;
     }
 
-    /** Returns the reserve of stack that a caller needs, as its thread runs tasks of the node. */
+    /** Returns the stack reserve. Callers need it because their threads run the node's tasks. */
     public StackReserve stack() {
         return stack;
     }
@@ -66,7 +66,7 @@ public final class OperationLimit {
     }
 
     /**
-     * Counts work that goes on after its caller has given up, even above the limit. Otherwise a caller that retries
+     * Counts work that continues after its caller has given up, even above the limit. Otherwise a caller that retries
      * again and again could pile it up.
      */
     public void keepUntil(CompletionStage<?> work) {

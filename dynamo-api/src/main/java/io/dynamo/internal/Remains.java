@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the remains of deleted documents. They are a cleared document in a tombstone, and remove from a concurrent
- * update all that the delete has seen (ADR 0045).
+ * Merges the remains of deleted documents. Remains are the cleared document that a tombstone carries. Merged into a
+ * concurrent update, they remove everything that the delete has seen (ADR 0045).
  */
 public final class Remains {
     private Remains() {}
@@ -23,7 +23,7 @@ public final class Remains {
                         .orElse(value);
     }
 
-    /** Drops remains that are larger than a value may be: a key can always be deleted. */
+    /** Drops remains that exceed the value size limit, so that a key can always be deleted. */
     public static byte @Nullable [] within(int bytesMax, byte @Nullable [] remains) {
         return remains == null || remains.length > bytesMax ? null : remains;
     }
@@ -42,7 +42,7 @@ public final class Remains {
         try {
             return Optional.of(value).filter(Document::isEncoded).map(Document.CODEC::decode);
         } catch (IllegalArgumentException e) {
-            // Any bytes may begin like a document, and must still be read and deleted.
+            // An arbitrary value may start with a document's magic bytes. It must still be readable and deletable.
             return Optional.empty();
         }
     }

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Counts the requests of remote clients like the node's own operations, and answers them off the node's threads. */
+/**
+ * Counts the requests of remote clients like the node's own operations, and completes them outside the node's threads.
+ */
 record ServedStore(Stores stores, ByteStore bytes, String name, Executor answers) implements ByteStore {
 
     @Override

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * {@code ready_timeout}, {@code READYTIMEOUT} and {@code READY_TIMEOUT} all stand for {@code ready-timeout}.
  */
 public final class SettingNames {
-    /** Begins the name of each environment variable that is a setting. */
+    /** The prefix of environment variables that are settings. */
     public static final String VARIABLE_PREFIX = "DYNAMO_";
 
     /** Matches {@code NAME=VALUE} of the variables that Kubernetes sets for each Service, also for one named dynamo. */

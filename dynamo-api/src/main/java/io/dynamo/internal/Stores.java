@@ -22,11 +22,11 @@ import java.util.regex.Pattern;
 
 /** Opens the stores of one node or client, and holds the limits that they share. Thread: any. */
 public final class Stores {
-    /** Opens a store as documents for a restore, beside whatever type the application opens it with. */
+    /** The codec that a restore uses for documents. The application may have the same store open with another codec. */
     public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    // The low bits of a write id count, so that recent writes take different places in the tables of replicas.
+    // The low bits of a write id are a counter, so that recent writes use different slots in the replicas' tables.
     private static final long COUNTED_BITS = (1 << 14) - 1;
 
     final NodeRuntime runtime;
@@ -114,7 +114,7 @@ public final class Stores {
                 : 0;
     }
 
-    /** Returns whether a document is settled or stamped beyond the time of the cluster that has answered a read. */
+    /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
     public static boolean isAhead(Document document, ReadResult<?> read) {
         return read instanceof TypedReadResult<?> typed && typed.isBehind(document);
     }

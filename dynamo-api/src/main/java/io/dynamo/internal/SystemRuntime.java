@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Provides the threads, clocks and randomness of the JVM to a node or client. One thread runs timers, one runs tasks that lanes
- * leave over, up to two work outside lanes. {@link CallbackThreads} run the application's callbacks. All are daemons.
+ * Provides the threads, clocks and randomness of the JVM to a node or client. One thread runs timers, one runs the
+ * lanes' leftover tasks, up to two work outside lanes. {@link CallbackThreads} run the application's callbacks. All are
+ * daemons.
  */
 public final class SystemRuntime implements NodeRuntime, AutoCloseable {
 
@@ -85,8 +86,8 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
     }
 
     /**
-     * Extends a delay to the next whole millisecond, so that timers end together: waking the timer thread costs more
-     * than most of them do.
+     * Rounds a deadline up to the next millisecond, so that timers fire together. Waking the timer thread costs more
+     * than most timer tasks.
      */
     static long toTick(long nowNanos, long delayNanos) {
         if (delayNanos <= 0 || delayNanos > Long.MAX_VALUE - TICK_NANOS) {

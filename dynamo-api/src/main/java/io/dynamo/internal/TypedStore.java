@@ -142,7 +142,10 @@ final class TypedStore<V> implements Store<V> {
         return new Call<>(write, () -> send(write, value, encoded, context, write.timeoutNanos));
     }
 
-    /** Sends a put or a delete. If the floor has passed the stamp of a delete, reads the floor and stamps it again (ADR 0046). */
+    /**
+     * Sends a put or a delete. If a delete's stamp is below the floor, reads the current floor and stamps the delete
+     * again (ADR 0046).
+     */
     private Step<WriteResult> send(
             Operation<WriteResult> operation,
             @Nullable V value,
@@ -171,10 +174,10 @@ final class TypedStore<V> implements Store<V> {
     private Write clearing(Operation<?> operation, Write delete, Siblings read, long floorMillis) {
         return Remains.seenBy(read)
                 .map(seen -> {
-                    // Only operations that take turns may share an actor.
+                    // Only operations that are serialized per key may share an actor.
                     boolean isInTurn = operation instanceof QueuedOperation;
                     Document.Dot previous = isInTurn ? documents.lastDot(operation.key) : null;
-                    // A retry may have read more, so the id is a new one.
+                    // A retry may have read newer versions, so it is stamped with a new id.
                     Document.Stamped cleared = seen.clear().stamp(stores.newWriteId(), floorMillis, previous);
                     if (isInTurn) {
                         documents.replaceDot(operation.key, previous, cleared.dot());

@@ -80,7 +80,10 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         });
     }
 
-    /** Reads a document that has grown once more, from all members, so that it can be settled. Goes on without if that fails. */
+    /**
+     * Rereads a document from all members if it needs settling. If that read fails, the update continues without
+     * settling.
+     */
     private Step<Optional<V>> found(Siblings siblings) {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
         Optional<V> value = read.value();
@@ -105,7 +108,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
                 history(complete.siblings(), settled).map(document -> document.settle(complete.beforeMillis())));
     }
 
-    /** Returns the document that the key has, or the remains of the one that it had. */
+    /** Returns the key's current document, or its remains if it was deleted. */
     private Optional<Document> history(Siblings siblings, Optional<V> value) {
         return value.orElse(null) instanceof DocumentValue<?> held
                 ? Optional.of(held.document())
@@ -145,7 +148,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         }
     }
 
-    /** If the replicas disagree, the value may come from a failed write, which too few of them have. */
+    /** If the replicas disagree, the value may come from a failed write, which has not reached a quorum. */
     private boolean isUnchanged(Siblings read, byte @Nullable [] value) {
         boolean isEqual = value == null
                 ? read.values().isEmpty()
@@ -179,7 +182,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         });
     }
 
-    /** Sends a write with an unknown outcome again, after pauses that double, until the timeout ends (ADR 0008). */
+    /** Retries a write whose outcome is unknown, with exponential backoff, until the timeout ends (ADR 0008). */
     private Step<Optional<V>> repeat(Write sent, Optional<V> changed, DynamoException failure) {
         long spareNanos = leftNanos() - timeoutNanos / 16;
         if (!isRetryable(failure) || spareNanos <= 0) {
@@ -188,7 +191,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         if (failure instanceof OverloadedException || failure.getCause() instanceof OverloadedException) {
             pauseNanos = Math.max(pauseNanos, OperationLimit.RETRY_AFTER.toNanos());
         }
-        // Writes that have failed together must not return together.
+        // Jitter, so that writes that failed together are not retried together.
         long delayNanos = pauseNanos + Math.floorMod(sent.id().random(), pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
         return Step.await(stores.runtime.delay(Math.min(delayNanos, spareNanos)), over -> {
@@ -215,7 +218,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         if (write != null && options.id() != null) {
             stores.failedUpdates.add(options.id().id(), store, key, write);
         }
-        // A retry that has failed before it could send anything knows no more than its first attempt.
+        // If a retry fails before sending anything, keep what was recorded for the first attempt.
         if (failure instanceof DynamoException known && (write != null || unconfirmed == null)) {
             known.writeId().ifPresent(id -> stores.failedUpdates.add(id, store, key, write));
         }

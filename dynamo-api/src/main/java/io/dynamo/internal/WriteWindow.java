@@ -15,8 +15,8 @@ import java.util.function.Supplier;
  * Limits asynchronous writes to the number that completes in a fifth of a second. More writes would wait until they
  * time out, and their outcome would be unknown. A refused write was not sent.
  *
- * <p>A process that has just started is slow, so it sends few writes at once, and the others wait unsent. For every
- * eight that end, one more is sent.
+ * <p>A process that has just started is slow, so it sends few writes at once, and the others wait unsent. That limit
+ * grows by one for every eight completed writes.
  *
  * <p>Thread: any.
  */

@@ -50,7 +50,7 @@ public interface ClientService {
     /**
      * Returns the name of the cluster with its id.
      *
-     * @return {@code NAME/ID}; only the name for a local cluster, which has no id
+     * @return {@code NAME/ID}
      */
     String cluster();
 

@@ -15,7 +15,7 @@ public interface JsonDocuments {
     String show(Document document);
 
     /**
-     * Begins to change a document. All changes together cost in proportion to their size and that of the document.
+     * Starts a patch. Its total cost is linear in the size of the changes and the document.
      *
      * @param valueBytesMax {@code limits.value}, which also bounds the paths and values that the changes write
      */

@@ -192,7 +192,10 @@ public final class PluginConfig {
         return section.isEmpty() ? key : tier + section + "." + key.substring(tier.length());
     }
 
-    /** Returns where the neighbours of a missing setting are given or, without any, which setting chose the plug-in. */
+    /**
+     * Returns the location to report for a missing setting: that of a related setting, or else of the setting that
+     * chose the plug-in.
+     */
     private String placeOf(String key) {
         String parent = key.substring(0, key.lastIndexOf('.') + 1);
         for (Map.Entry<String, Setting> one : settings.entrySet()) {

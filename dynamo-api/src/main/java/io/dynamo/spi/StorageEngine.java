@@ -126,8 +126,8 @@ public interface StorageEngine extends AutoCloseable {
     default void acknowledgeRollback() {}
 
     /**
-     * Sets the listener for damage that a read, a write or a check of the engine's own finds. It is called on any
-     * thread, also for damage that was found before: once, and once more after each {@link #rebuild}.
+     * Sets the listener for damage that a read, a write or the engine's own check finds, including damage found
+     * earlier. It is called on any thread, at most once until the next {@link #rebuild}.
      */
     default void onDamage(Consumer<StorageException> listener) {}
 

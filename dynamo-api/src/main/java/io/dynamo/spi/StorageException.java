@@ -29,8 +29,8 @@ public final class StorageException extends RuntimeException {
     }
 
     /**
-     * {@return an exception for stored bytes that are wrong or gone} The node may give such data up, so never use it
-     * for a failure that can pass, such as a lack of file handles.
+     * {@return an exception for stored bytes that are wrong or gone} The node may discard such data, so never use it
+     * for a transient failure, such as a lack of file handles.
      *
      * @param message what failed, and where
      * @param cause the underlying failure, if any

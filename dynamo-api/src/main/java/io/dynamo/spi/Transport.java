@@ -69,7 +69,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns the nodes behind a seed, whose host name may have several addresses. Never blocks: until the name is
-     * resolved, and if it has only one address, that is the seed itself.
+     * resolved, and if it has only one address, the result is the seed itself.
      */
     default List<Address> resolve(Address seed) {
         return List.of(seed);

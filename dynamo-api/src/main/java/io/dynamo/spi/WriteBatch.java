@@ -12,14 +12,7 @@ public final class WriteBatch {
 
     /**
      * One change: a put (key and value), a delete (key, no value) or a range delete (key and end).
-     *
-     * @param key the key, or the first key of a range
-     * @param value the new value; null for deletes
-     * @param end the first key after the range; null for single keys
-     */
-    // The arrays are not copied, to save time: the caller must not use them afterwards.
-    /**
-     * One change: a put (key and value), a delete (key, no value) or a range delete (key and end).
+     * The arrays are not copied, to save time: the caller must not use them afterwards.
      *
      * @param key the key, or the first key of a range
      * @param value the new value; null for deletes

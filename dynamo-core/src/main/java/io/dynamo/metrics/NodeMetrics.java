@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Exports the figures of a node as Micrometer meters; needs {@code micrometer-core} on the class path. Every meter has
- * the tag {@code node}. The figures of the storage engine are gauges named {@code dynamo.storage.…}.
+ * Exports the statistics of a node as Micrometer meters; needs {@code micrometer-core} on the class path. Every meter
+ * has the tag {@code node}. The statistics of the storage engine are gauges named {@code dynamo.storage.…}.
  */
 @SuppressWarnings("exports") // Micrometer is optional: an application that uses this class requires it as well.
 public final class NodeMetrics implements MeterBinder {

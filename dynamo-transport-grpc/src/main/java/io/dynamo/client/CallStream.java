@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls to one node on one gRPC stream, those that wait at the same time in one message (ADR 0055). While the node
- * reads nothing, they wait here, and one that ends here was certainly not applied.
+ * Sends calls to one node over one gRPC stream, batching those that are queued together (ADR 0055). While the node is
+ * not reading, calls stay queued here. A call that ends while queued was certainly not applied.
  *
  * <p>Thread: the client's event loop.
  */
@@ -103,7 +103,7 @@ final class CallStream extends ClientCall.Listener<FrameBatch> {
         unsent.add(call);
         call.timeout = channels.loop()
                 .schedule(() -> expire(call), call.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        // The calls that the event loop has yet to see come first, and leave in the same message.
+        // Flush after the tasks already queued on the event loop, so that their calls join this batch.
         if (!isFlushDue) {
             isFlushDue = true;
             channels.loop().execute(flush);

@@ -37,7 +37,10 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
 
     private static final Logger LOG = LoggerFactory.getLogger("io.dynamo.client");
 
-    /** Has a node define the store or check its mode. Each request does so too, so this need not reach a node. */
+    /**
+     * Asks a node to define the store or check its mode. Every request does the same, so it is harmless if no node
+     * answers.
+     */
     static RemoteByteStore open(Connection connection, String store, StoreMode mode) {
         OpenRequest request = OpenRequest.newBuilder()
                 .setCluster(connection.ring().cluster())

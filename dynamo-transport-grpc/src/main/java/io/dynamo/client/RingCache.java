@@ -49,7 +49,7 @@ final class RingCache {
 
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Clients on one machine share its clock, but must not share their turns. */
+    /** A random offset, so that clients that share a clock do not all prefer the same owner at once. */
     private final long firstTurn = ThreadLocalRandom.current().nextInt();
 
     private final ClientSettings settings;
@@ -96,7 +96,7 @@ final class RingCache {
                     if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
                         throw new SecurityException(e.getStatus().getDescription(), e);
                     }
-                    // Waiting does not repair a certificate.
+                    // Retrying does not fix a certificate error.
                     asksAgain |= waits && !(e.getCause() instanceof SSLException)
                             || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
                     tries.add(new ReplicaAnswer(
@@ -190,8 +190,8 @@ final class RingCache {
     }
 
     /**
-     * Asks all nodes for their time, after they have refused the id of a write. The clock of this process may have been
-     * set, and the known differences count from its old time.
+     * Asks all nodes for their time, after they have refused the id of a write. The clock of this process may have
+     * jumped, which invalidates the known offsets.
      */
     void askTime() {
         if (System.nanoTime() - askedTimeNanos >= PAUSE_NANOS) {

@@ -34,7 +34,7 @@ public interface ClusterAdmin {
     List<StoreView> stores();
 
     /**
-     * Asks every member for its state. Waits 3 s at most, and not at all for a member without a link.
+     * Asks every member for its state. Waits 3 s at most, and does not wait for members without a link.
      *
      * @return the answers, each made after this call began. A member that is down does not make it fail. Completed
      *     exceptionally with an {@link io.dynamo.api.UnavailableException} if the node is closed, or a remote client reaches no node;
@@ -129,9 +129,10 @@ public interface ClusterAdmin {
     /**
      * A partition that moves. If stores differ in N, it has a move for each N whose owners change.
      *
-     * <p>Only a plan has keys and bytes; they are 0 otherwise. One owner counts them. Above 4,096 keys in the partition
-     * it estimates their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may miss rare
-     * large values. Several stores share these limits. If no owner answers, both are the mean of the other partitions.
+     * <p>{@code keys} and {@code bytes} are 0 except in a plan, for which one owner counts them. Above 4,096 keys in
+     * the partition it estimates their number; above 256 keys or 4 MiB it estimates the bytes from a sample, which may
+     * miss rare large values. Several stores share these limits. If no owner answers, both are the mean of the other
+     * partitions.
      *
      * @param stores the stores with this N; the empty name stands for all stores that have no N of their own
      * @param from its current owners: the first N nodes of the preference list

@@ -18,7 +18,7 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
     private static final int WEIGHT_MAX = 1_000;
     private static final int NAME_CHARS_MAX = 64;
 
-    /** Refuses null, a wrong number of nodes, and an id, a zone or a weight that no new node can have. */
+    /** Rejects null, a wrong number of nodes, and an invalid id, zone or weight for a new node. */
     public MemberChange {
         Objects.requireNonNull(kind, "kind");
         nodes = List.copyOf(nodes);
@@ -99,8 +99,9 @@ public record MemberChange(Kind kind, List<String> nodes, String successor, int 
 
     /**
      * Creates the change in which a new node takes the place of a member. The change begins at once, and waits for the
-     * new node: start it with {@code cluster.seeds}. If the member is dead, {@link #remove} it as well. If the other members
-     * are fewer than the W of some store, the change begins only when the new node has started, so that writes go on.
+     * new node: start it with {@code cluster.seeds}. If the member is dead, {@link #remove} it as well. If there are
+     * fewer other members than some store's W, the change begins only when the new node has started, so that writes
+     * keep succeeding.
      *
      * @param node the id of the member
      * @param successor the id of the new node

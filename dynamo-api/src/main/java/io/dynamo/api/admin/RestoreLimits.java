@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
 
-    /** How many coordinators may each have filled a key before their records were merged. */
+    /** Allows for this many coordinators each filling a key to its limits before their records are merged. */
     public static final int FACTOR = 16;
 
     /**

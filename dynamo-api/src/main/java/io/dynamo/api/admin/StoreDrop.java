@@ -3,8 +3,8 @@ package io.dynamo.api.admin;
 import java.util.Objects;
 
 /**
- * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is refused unless
- * it is {@linkplain #forced forced}. A member that is away deletes its copy before it works with the others again.
+ * Deletes a store on all members, for {@link ClusterAdmin}: its keys, its mode, and its N, R and W. It is refused
+ * unless it is {@linkplain #forced forced}. A member that is down or cut off deletes its copy when it reconnects.
  *
  * <p>The next use of the name defines a new, empty store, even through a {@link io.dynamo.api.Store} that was opened earlier. Contexts
  * from before the drop are refused.

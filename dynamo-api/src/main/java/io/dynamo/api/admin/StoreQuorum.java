@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * N, R and W of a store (Dynamo §4.5).
  *
- * @param store the name of the store; empty for all stores without numbers of their own
+ * @param store the name of the store; empty for all stores without their own quorum settings
  * @param n how many replicas each key has
  * @param r how many of them must answer a read by default, 1 to N
  * @param w how many of them must acknowledge a write by default, 1 to N

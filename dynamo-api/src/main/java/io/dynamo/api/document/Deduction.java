@@ -4,8 +4,8 @@ import io.dynamo.api.document.Document.Dot;
 import java.util.Comparator;
 
 /**
- * Records how much of another actor's share a removal has taken. If that actor has added more meanwhile, only the rest
- * counts. If the share was settled meanwhile, the deduction takes the base of its sum.
+ * Records how much of another actor's share of a sum was removed. If that actor has added more concurrently, only the
+ * excess counts. If the share has since been settled, the deduction removes the base of the sum.
  *
  * @param actor the owner of the share, or {@link #BASE}
  * @param path the hash of the sum's path, so that a removed name is not stored
@@ -14,7 +14,7 @@ import java.util.Comparator;
  * @param dot the removal
  */
 record Deduction(long actor, long path, long counter, long total, Dot dot) {
-    /** Stands for the owner of all bases. No actor has this id. */
+    /** The pseudo-actor that owns the base of every sum. No real actor has this id. */
     static final long BASE = 0;
 
     static final Comparator<Deduction> ORDER = Comparator.comparingLong(Deduction::actor)

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Concurrent changes of different paths all survive. At the same path the later {@link #set} wins, and a
- *       {@link #remove} takes only the values that it has seen.
- *   <li>Each {@link #add} counts exactly once. Removing a sum takes the adds that it has seen, and leaves concurrent
- *       ones. Only an add that came earlier, and that the removal missed for over a minute, may be taken as well.
+ *       {@link #remove} removes only the values that it has seen.
+ *   <li>Each {@link #add} counts exactly once. Removing a sum removes the adds that it has seen, and leaves concurrent
+ *       ones. It may also remove an unseen add, but only one that was already over a minute old.
  *   <li>Removing a path wins over a concurrent change below it. Deleting the key does not.
  * </ul>
  *
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * posts.update("7", old -> Optional.of(old.orElse(Document.EMPTY).add("/likes", 1)));
  * }</pre>
  *
- * <p>Removed names and values leave the encoded bytes at once. A document remembers its writers of the last minutes, and
- * {@code update} drops older ones while all members are up.
+ * <p>Removed names and values disappear from the encoded bytes immediately. A document remembers the writers of the
+ * last few minutes, and {@code update} drops older ones while all members are up.
  */
 public final class Document implements DocumentValue<Document> {
     /** The document without paths. */
@@ -138,7 +138,7 @@ public final class Document implements DocumentValue<Document> {
                 .toList();
     }
 
-    /** Sets a value, in place of all that this document has at the path and below it. */
+    /** Sets a value, replacing everything at and below the path. */
     public Document set(String path, String value) {
         checked(path);
         checkText("value", value);
@@ -158,7 +158,7 @@ public final class Document implements DocumentValue<Document> {
         return amount == 0 ? this : then(draft -> draft.add(path, amount));
     }
 
-    /** Removes all that this document has at a path and below it. */
+    /** Removes everything at and below a path. */
     public Document remove(String path) {
         checked(path);
         return then(draft -> draft.remove(path));
@@ -170,8 +170,8 @@ public final class Document implements DocumentValue<Document> {
     }
 
     /**
-     * Continues the history of a deleted key, so that what the delete took stays removed. For implementations of {@link
-     * io.dynamo.api.Store}.
+     * Continues the history of a deleted key, so that the deleted content does not come back. For implementations of
+     * {@link io.dynamo.api.Store}.
      *
      * @return {@code cleared} with this document's pending changes; this document if it was not built from {@link #EMPTY}
      */
@@ -201,12 +201,12 @@ public final class Document implements DocumentValue<Document> {
     }
 
     /**
-     * Names one update of a document.
+     * Identifies one update of a document.
      *
-     * @param actor a writer of one key, each of whose updates has seen the one before
+     * @param actor a writer of one key; each of its updates has seen the previous one
      * @param counter the number of the actor's updates
      * @param millis when it was stamped, in milliseconds since 1970; never below the cluster's floor
-     * @param generation names the last delete that it has seen
+     * @param generation identifies the last delete that it has seen
      */
     public record Dot(long actor, long counter, long millis, long generation) {
         static final Dot LOWEST = new Dot(Long.MIN_VALUE, 0, Long.MIN_VALUE, 0);
@@ -227,8 +227,8 @@ public final class Document implements DocumentValue<Document> {
      *
      * @param write the new id of the write that will store the result
      * @param floorMillis the floor that the read has returned (ADR 0046)
-     * @param previous the dot of this writer's last stamp of the key that may have been stored; null if unknown. Its actor
-     *     goes on only if this document has that update
+     * @param previous the dot of this writer's last stamp of the key that may have been stored; null if unknown. Its
+     *     actor is reused only if this document contains that update
      */
     public Stamped stamp(WriteId write, long floorMillis, @Nullable Dot previous) {
         long wallMillis = Objects.requireNonNull(write, "write").epochMillis();
@@ -247,11 +247,11 @@ public final class Document implements DocumentValue<Document> {
     }
 
     private boolean continues(Dot previous, long floorMillis, long millis) {
-        // Only settling drops the adds of several actors that cancel out, so those actors must end.
+        // Adds by different actors that cancel out are dropped only by settling, so retire those actors.
         boolean shouldEnd = previous.millis / MINUTE != millis / MINUTE
                 && millis - floorMillis < 2 * MINUTE
                 && stored.zeroSums(previous.actor).size() > Math.max(Draft.ZERO_SUMS_MAX, stored.slots.size() / 8);
-        // An actor from a clock that was ahead would hand its time on, and never settle.
+        // An actor created while the clock was ahead would keep its future timestamp, and never be settled.
         boolean isCurrent = previous.millis >= floorMillis && previous.millis <= millis + MINUTE;
         return isCurrent && !shouldEnd && previous.equals(stored.lastDot(previous.actor));
     }

@@ -13,7 +13,7 @@ public interface DocumentValue<V> {
     /** {@return the state of this value} */
     Document document();
 
-    /** {@return the value that has another state} */
+    /** {@return a value that wraps the given document} */
     V with(Document document);
 
     /**

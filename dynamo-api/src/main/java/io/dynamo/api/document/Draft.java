@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Applies the changes of one update to a copy of a tree. The copy never has orphans. All cells of an update get the same
- * rank, so of two concurrent updates, one wins at all paths that both have set.
+ * Applies the changes of one update to a copy of a tree. The copy never has orphans. All cells of an update get the
+ * same rank, so when two updates conflict, the same one wins at every path.
  */
 final class Draft {
     static final int ZERO_SUMS_MAX = 32;
@@ -79,7 +79,10 @@ final class Draft {
         }
     }
 
-    /** An actor's own share needs no deduction: nobody else adds to it, or settles it while the actor goes on. */
+    /**
+     * An actor's own share needs no deduction: no other actor adds to it, and it is not settled while the actor is
+     * active.
+     */
     private void removeSlot(String path) {
         Slot slot = tree.slot(path);
         long hash = Deduction.hash(path);
@@ -111,7 +114,7 @@ final class Draft {
         return !tree.slots.equals(before.slots);
     }
 
-    /** Adds the update's dot to the context, and drops what only its actor can know to be obsolete. */
+    /** Adds the update's dot to the context, and drops entries that only this actor knows are obsolete. */
     Dot finish() {
         tree.context.put(dot.actor(), dot);
         List<String> zeroSums = tree.zeroSums(dot.actor());

@@ -70,7 +70,7 @@ final class Merge {
         return paths;
     }
 
-    /** The bases of the tree that is settled further include those of the other. */
+    /** The tree with the later settle time has bases that already include those of the other tree. */
     private boolean keepsBase(Tree tree, String path, Set<Long> removed) {
         return tree.settledMillis == merged.settledMillis && !removed.contains(Deduction.hash(path));
     }

@@ -115,7 +115,7 @@ final class Tree {
                 new Deduction(actor, path, Long.MAX_VALUE, 0, Dot.LOWEST));
     }
 
-    /** Returns the paths that hold nothing but adds which cancel out, among them those of an actor. */
+    /** Returns the paths that hold only adds that cancel out, including at least one by the given actor. */
     List<String> zeroSums(long actor) {
         List<String> paths = new ArrayList<>();
         slots.forEach((path, slot) -> {
@@ -177,7 +177,10 @@ final class Tree {
                 + deductions.stream().filter(each -> hasEnded(each, millis)).count();
     }
 
-    /** Forgets the actors that ended before a time. Waits while there are orphans, as their actors decide what becomes of them. */
+    /**
+     * Drops the actors that ended before a time. Does nothing while there are orphans, because resolving them needs
+     * their actors.
+     */
     Tree settled(long millis) {
         if (millis <= settledMillis || !orphans().isEmpty()) {
             return this;

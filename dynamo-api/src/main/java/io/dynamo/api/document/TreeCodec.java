@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Encodes a document in format 2. Numbers are zigzag varints, and all entries ascend.
+ * Encodes a document in format 2. Numbers are zigzag varints, and all entries are in ascending order.
  *
  * <pre>
  * document  = 0xD0 0x0C 2 settled generation count dot* count slot* count deduction*
@@ -34,7 +34,7 @@ final class TreeCodec {
     // No UTF-8 text begins like this.
     private static final short MAGIC = (short) 0xD00C;
     private static final int FORMAT = 2;
-    // Far enough from the end of a long that no time or counter overflows.
+    // Far enough below Long.MAX_VALUE that no timestamp or counter overflows.
     private static final long NUMBER_MAX = 1L << 61;
 
     private final Tree tree;

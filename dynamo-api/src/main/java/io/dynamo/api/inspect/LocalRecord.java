@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param versions the concurrent versions, tombstones included; empty if the node stores nothing of the key
  * @param clock the vector clock of the record: for each actor, the number up to which all its writes are known
- * @param detached single known writes beyond the clock, each after one that is not known
+ * @param detached known writes that are separated from the clock by a gap
  * @param hintFor the owners for which the node keeps the record (hinted handoff, §4.6); empty if the node is an owner
  *     itself
  */

@@ -42,7 +42,8 @@ public sealed interface NodeEvent {
      * {@code trace.coordinator()} is the other node.
      *
      * @param writeId the id of a write, as in {@link io.dynamo.api.WriteResult#id}; empty for a read
-     * @param request its number at this node, which each {@link RequestServed} repeats; 0 if no other node was asked
+     * @param request its number at this node, which also appears in each {@link RequestServed}; 0 if no other node was
+     *     asked
      * @param problem why it failed, in words; empty if it succeeded
      * @param trace its messages, late ones included
      */

@@ -84,7 +84,7 @@ public final class EventMapper {
         return out.build();
     }
 
-    /** Returns the event. One that only a later version knows counts as lost. */
+    /** Converts an event. An unknown kind, sent by a newer version, is reported as lost. */
     public static NodeEvent event(Event in) {
         String node = in.getNode();
         Instant at = Instant.EPOCH.plusNanos(in.getAtNanos());

@@ -18,7 +18,7 @@ public interface Inspection {
      */
     CompletableFuture<AdminResponse> ask(String member, AdminRequest request);
 
-    /** Returns the store that the caller must be allowed to read; empty if the response shows the contents of none. */
+    /** Returns the store that the caller must be allowed to read; empty if the response reveals no store's contents. */
     static String reveals(AdminRequest request) {
         return switch (request.getRequestCase()) {
             case STATUS, MEMBERS, OWNERS, PLACES -> "";

@@ -36,7 +36,7 @@ final class AdminHandlers {
     private static final int FEEDS_MAX = 32;
     private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** A feed is found only by a request that needs the same rights as the one that began it. */
+    /** Identifies a feed. Store and flag are part of the id, so polling a feed needs the same rights as opening it. */
     private record FeedId(long number, String store, boolean withValues) {}
 
     private final NodeCore core;
@@ -60,7 +60,7 @@ final class AdminHandlers {
         this.answers = core.runtime().answers();
     }
 
-    /** Refuses a request that exceeds a limit, or that this version cannot judge the rights for. */
+    /** Rejects a request that exceeds a limit, or whose required rights this version does not know. */
     void check(AdminRequest request) {
         // The page accepts keys of 1 KiB, whatever the limit is.
         int max = KEYS_MAX * Math.max(1 << 10, core.settings().limits().keyBytesMax());
@@ -87,7 +87,7 @@ final class AdminHandlers {
     CompletableFuture<AdminResponse> answer(AdminRequest request) {
         check(request);
         AdminResponse.Builder out = AdminResponse.newBuilder();
-        // A status or a size must not wait behind the answers to an overloaded application.
+        // Status and size responses must not queue behind the responses to an overloaded application.
         Executor executor = request.hasStatus() || request.hasSize() ? Runnable::run : answers;
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(same -> fill(request, out), executor)

@@ -165,7 +165,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
     private CompletableFuture<Survey> survey(ClusterState after, Map<String, Long> freeBytes) {
         Membership now = members();
-        // While partitions move, members also compare those that they have.
+        // During a move, members also count partitions that they are only comparing. That is not recovery.
         List<String> recovering = now.members().stream()
                 .filter(member -> now.phase() == Phase.STABLE && member.copying() > 0)
                 .map(Member::id)
@@ -195,7 +195,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         return change instanceof MemberChange members && members.kind() == kind;
     }
 
-    /** Judges a change for the state that is voted on: two that are harmless alone may not be so together. */
+    /** Checks a change against the state being voted on: two changes that are each safe may be unsafe together. */
     private CompletableFuture<ClusterState> judge(ClusterChange change, Preview preview) {
         boolean isForced = change instanceof MemberChange members && members.isForced()
                 || change instanceof StoreDrop drop && drop.isForced();
@@ -244,7 +244,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         if (change instanceof MemberChange replace && needsSuccessorFirst(replace)) {
             joinThenLeave(replace, ended);
         } else if (mayHarm(change)) {
-            // Only a removal begins while reads switch to other owners. The other changes wait for the end of that.
+            // While reads are switching owners, only a removal can start. Other changes wait until the switch is done.
             UnaryOperator<ClusterState> start =
                     state -> state.isSwitching() && !is(MemberChange.Kind.REMOVE, change) ? state.advance() : state;
             awaitEnd(preview(change, start).thenCompose(preview -> judge(change, preview)), change, ended);
@@ -316,7 +316,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
         }
     }
 
-    /** A new node commits its join itself: as an owner that does not run, it would cost writes their quorum. */
+    /**
+     * A new node commits its own join: an owner that is not running yet could keep writes from reaching their quorum.
+     */
     private void awaitStart(
             String id,
             Predicate<ClusterState> isWanted,
@@ -375,7 +377,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
                 : successor(state, (MemberChange) change);
     }
 
-    /** A store that is gone is dropped once more, as this node may not know yet that it was defined anew. */
+    /** Drops a store even if it is already gone: it may have been redefined without this node knowing yet. */
     private ClusterState successor(ClusterState state, StoreDrop drop) {
         Stores.checkName(drop.store());
         List<String> names = stores().stream().map(StoreView::name).toList();

@@ -101,7 +101,7 @@ final class EventFeed {
         return !withValues || size > VALUE_BYTES_MAX / siblings;
     }
 
-    /** Returns the next batch, or the last one again if that has not arrived. */
+    /** Returns the next batch, or resends the previous one if the caller did not receive it. */
     Batch fetch(AdminRequest request) {
         if (Inspection.reveals(request).isEmpty() && !watched.isEmpty()) {
             // Its caller may lack the right to read the events of these keys.

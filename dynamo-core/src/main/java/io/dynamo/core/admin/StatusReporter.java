@@ -41,7 +41,7 @@ final class StatusReporter {
         return status;
     }
 
-    /** Returns all that can be read without a turn on the lanes. */
+    /** Returns everything that can be read without running a task on the lanes. */
     NodeStatus.Builder status() {
         Health health = core.health();
         Map<String, Long> engine = core.engine().statistics();
@@ -62,7 +62,7 @@ final class StatusReporter {
                 .setFailed(counted.failures())
                 .setShed(counted.shed())
                 .setBackgroundWork(core.backgroundWork());
-        // The JVM must not show in a simulation.
+        // JVM statistics would make a simulation nondeterministic.
         if (!core.host().isVirtual()) {
             Runtime jvm = Runtime.getRuntime();
             status.setVersion(Library.VERSION)

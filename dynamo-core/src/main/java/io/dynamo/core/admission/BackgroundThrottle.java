@@ -35,7 +35,9 @@ public final class BackgroundThrottle {
      * afterwards.
      */
     private static final double NOTICED = 1.3;
-    /** The weight of one step with work in the baseline, as a divisor: p99 of a single step varies a lot. */
+    /**
+     * The inverse weight of a step with background work in the baseline's average. The p99 of a single step is noisy.
+     */
     private static final int LEARNT = 8;
     /** The same for a step without work, which is longer. */
     private static final int LEARNT_IN_PAUSE = 2;

@@ -107,7 +107,7 @@ final class PartitionRecovery {
         hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
-                // The state on disk decides.
+                // Rebuild the trees from what is on disk.
                 antiEntropy.trees.forget(partition);
                 open.put(partition, new ArrayList<>());
                 scheduler.others(partition).forEach(peer -> await(partition, peer));
@@ -268,7 +268,7 @@ final class PartitionRecovery {
         }
     }
 
-    /** A node that has lost data does not refuse reads only because another owner takes no writes. */
+    /** After data loss, a node must not keep rejecting reads just because another owner accepts no writes. */
     private boolean needsConfirmation(int partition, ExchangeResult result) {
         return routing().movingList(partition) != null
                 && !(recovery.isAfterLoss() && result.state() == ExchangeResult.State.TAKEN);

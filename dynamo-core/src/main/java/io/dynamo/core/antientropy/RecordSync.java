@@ -179,7 +179,7 @@ final class RecordSync {
             }
         }
 
-        /** The other node has missed the removal: repeats the order. */
+        /** The other node has missed the removal: sends the purge request again. */
         private void sendRemoval(Tombstones.Candidate missed) {
             StoredKey key = missed.key();
             PurgeRequest.Item item = new PurgeRequest.Item(key.key(), missed.digest(), missed.entries());

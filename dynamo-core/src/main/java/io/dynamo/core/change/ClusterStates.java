@@ -47,10 +47,10 @@ public final class ClusterStates {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStates.class);
 
-    /** Members call a missing one five times a second; a connection may take some seconds. */
+    /** Members contact a missing member five times a second, but connecting may take a few seconds. */
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The latest time at which another cluster called this node its member. */
+    /** The last time that another cluster listed this node as a member. */
     private record Call(String problem, long nanos) {}
 
     private final NodeServices services;
@@ -132,7 +132,7 @@ public final class ClusterStates {
         return current.fullName(services.settings().cluster().name());
     }
 
-    /** Describes another cluster that has just called this node its member; empty if none has. Thread: any. */
+    /** Describes another cluster that recently listed this node as a member; empty if none has. Thread: any. */
     public String calledByForeignCluster() {
         Call last = foreignCluster;
         return services.runtime().nanoTime() - last.nanos() < CALL_NANOS ? last.problem() : "";
@@ -258,7 +258,7 @@ public final class ClusterStates {
         }
     }
 
-    /** This node may be the one that is in the wrong cluster, so it must not pass for a ready one. */
+    /** This node may be the one in the wrong cluster, so it must not report that it is ready. */
     private void noteForeignCluster(String from, ClusterState theirs) {
         if (!theirs.currentIds().contains(services.id()) || !theirs.currentIds().contains(from)) {
             return;
@@ -286,8 +286,8 @@ public final class ClusterStates {
     }
 
     /**
-     * Two states with one number exist only if a voter has forgotten its vote with its disk: a fixed rule then breaks
-     * the tie.
+     * Two states with one number exist only if a voter has lost its disk, and with it its vote: a fixed rule then
+     * breaks the tie.
      */
     static boolean isAfter(ClusterState state, ClusterState other) {
         return state.number() > other.number()
@@ -320,7 +320,7 @@ public final class ClusterStates {
     }
 
     /**
-     * Sends the cluster state to the members that do not answer. They may know none of the present members, as after
+     * Sends the cluster state to the members that do not answer. They may know none of the current members, as after
      * the restore of an old backup, or have no state at all.
      */
     private void callMissing() {

@@ -45,7 +45,7 @@ final class Founding {
         answers.put(probe.asked(), new Answer(id, probe, nowNanos));
     }
 
-    /** Returns the seeds that may have a cluster: those that have not just said that they have none. */
+    /** Returns the seeds that may have a cluster: those that have not recently reported that they have none. */
     List<Address> silent(List<Address> seeds, long nowNanos) {
         answers.keySet().retainAll(seeds.stream().map(Address::toString).toList());
         answers.values().removeIf(answer -> nowNanos - answer.nanos() > FRESH_NANOS);

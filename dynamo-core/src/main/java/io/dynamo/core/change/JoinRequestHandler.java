@@ -35,7 +35,7 @@ final class JoinRequestHandler {
     /** Unknown senders choose the reply address, and could fill the log or open connections without limit. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The request id of an answer. It tells an answer from the call of a member that misses the node. */
+    /** The request id of a reply. It distinguishes a reply from the state that members send to a missing node. */
     static final long ANSWER = 1;
 
     static final String NEEDS_SECRET =
@@ -55,7 +55,7 @@ final class JoinRequestHandler {
         this.refusedNanos = services.runtime().nanoTime() - REFUSAL_NANOS;
     }
 
-    /** Returns a node that asks to join as a member. */
+    /** Creates the member entry for a node that asks to join. */
     static Member member(String id, JoinRequest request) {
         return new Member(
                 id, request.address(), request.weight(), request.zone(), Standing.JOINED, request.directory());

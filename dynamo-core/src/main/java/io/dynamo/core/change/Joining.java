@@ -39,9 +39,9 @@ public final class Joining implements Transport.Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    // Two seeds that ask the members for their votes at the same time would disturb each other.
+    // The number of consecutive requests to one seed. Two seeds that start a vote at the same time would conflict.
     private static final int ASKED_IN_A_ROW = 8;
-    /** The rounds in which members that still run would have reached this node, or answered it. */
+    /** The number of rounds within which any running member would have contacted or answered this node. */
     private static final int ROUNDS_TO_LISTEN = 10;
 
     /** A member whose heartbeat has arrived sends its state only when its old link has ended. */
@@ -61,7 +61,7 @@ public final class Joining implements Transport.Receiver {
     private final Set<String> greetedBy = new TreeSet<>();
     private final Lane lane;
     private final CompletableFuture<ClusterState> joined = new CompletableFuture<>();
-    // The state of members that call this node one of theirs, although no seed does.
+    // The state received from a cluster that lists this node as a member, although no seed does.
     private @Nullable ClusterState called;
     private volatile boolean hasCluster;
     private volatile boolean mayFound = true;
@@ -77,7 +77,10 @@ public final class Joining implements Transport.Receiver {
         this.lane = new Lane(runtime, () -> {}, joined::completeExceptionally);
     }
 
-    /** Keeps the seeds from founding a cluster with this node, as it has had one. A new cluster would hide lost data. */
+    /**
+     * Prevents this node from founding a cluster, because it has belonged to one before. A new cluster would hide the
+     * data loss.
+     */
     public void neverFound() {
         mayFound = false;
     }
@@ -241,7 +244,8 @@ public final class Joining implements Transport.Receiver {
         if (isAnswer) {
             joined.complete(state);
         } else {
-            // The seeds decide first: the caller may belong to another cluster, which once had a node at this address.
+            // The seeds take precedence: the sender may belong to another cluster, which once had a node at this
+            // address.
             called = state;
         }
     }

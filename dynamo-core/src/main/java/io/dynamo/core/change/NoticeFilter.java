@@ -13,8 +13,8 @@ import io.dynamo.core.wire.MembershipProtocol.JoinRequest;
 import io.dynamo.core.wire.Message;
 
 /**
- * Decides which notices of current and former members count. Votes and gossip need a link to this incarnation. A removed
- * member may only ask: it learns of its removal, or joins again as a new node.
+ * Decides which notices of current and former members are accepted. Votes and gossip need a link to this incarnation. A
+ * removed member may only ask: it learns of its removal, or joins again as a new node.
  *
  * <p>Confined to the control lane.
  */
@@ -33,7 +33,7 @@ public final class NoticeFilter {
         this.incarnationId = incarnationId;
     }
 
-    /** Returns whether a notice is to be handled. The few that strangers may send carry their own proof. */
+    /** Returns whether a notice is to be handled. The few that non-members may send carry their own proof. */
     public boolean admits(Envelope envelope) {
         Message message = envelope.message();
         PeerLink link = links.admitted(envelope.from());

@@ -19,7 +19,7 @@ public final class Quorums {
         StoreQuorum defaults = configured("", settings.storeDefaults());
         placement.quorums().forEach(quorum -> stores.put(quorum.store(), quorum));
         others = stores.getOrDefault("", defaults);
-        // Configured numbers count only for the N that they were written for.
+        // The configured R and W apply only together with the configured N.
         placement.replicas().forEach((name, n) -> {
             StoreQuorum own = configured(name, settings.store(name));
             stores.putIfAbsent(name, own.n() == n ? own : new StoreQuorum(name, n, n / 2 + 1, n / 2 + 1));

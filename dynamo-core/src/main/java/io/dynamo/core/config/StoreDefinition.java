@@ -39,22 +39,22 @@ public record StoreDefinition(StoreMode mode, int n, long generation) {
         return n != UNDECIDED_N && n != DEFAULT_N;
     }
 
-    /** Fills what is still open from another definition. */
+    /** Fills in the undecided parts from another definition. */
     public StoreDefinition orElse(StoreDefinition other) {
         return new StoreDefinition(
                 mode == StoreMode.UNDECIDED ? other.mode : mode, n == UNDECIDED_N ? other.n : n, generation);
     }
 
-    /** Leaves open what would win a merge against an established definition. */
+    /** Resets to undecided any part that would override an existing definition in a merge. */
     public StoreDefinition yielding() {
         return new StoreDefinition(
                 mode == StoreMode.LWW ? mode : StoreMode.UNDECIDED, hasOwnN() ? n : UNDECIDED_N, generation);
     }
 
     /**
-     * Merges two definitions that were made without knowing of each other; the order does not matter. Siblings win, as
-     * they hide no write. The default N wins, as the data is there already; otherwise the larger N does.
-     * Nothing of an earlier generation counts.
+     * Merges two definitions that were made concurrently; the order does not matter. Siblings win, as they hide no
+     * write. The default N wins, as the data is there already; otherwise the larger N does. A definition from an
+     * earlier generation is ignored.
      */
     public StoreDefinition merge(StoreDefinition other) {
         if (generation != other.generation) {

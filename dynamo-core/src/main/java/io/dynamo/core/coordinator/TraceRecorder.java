@@ -46,7 +46,7 @@ final class TraceRecorder {
         final long sentNanos;
         final String detail;
         List<String> hintFor;
-        // A read gets them with its answer; any other message takes them along.
+        // For a read, the versions in the response; otherwise those in the request.
         VersionSet versions = VersionSet.EMPTY;
         boolean isLost;
         // Another node sent it, and reported it before all replicas had answered.

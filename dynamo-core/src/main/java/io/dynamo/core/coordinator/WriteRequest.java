@@ -49,7 +49,10 @@ final class WriteRequest extends QuorumRequest {
     private static final long NO_HEDGE_NANOS = Long.MAX_VALUE / 2;
     /** A joining node is asked this many times within the timeout, if no fallback can take its place. */
     private static final int JOINING_TRIES = 16;
-    /** The part of the timeout for which owners are preferred to fallbacks: a node that forwards waits for an eighth. */
+    /**
+     * Owners are preferred to fallbacks for the timeout divided by this. A forwarding node waits an eighth of the
+     * timeout.
+     */
     private static final int OWNERS_FIRST = 16;
 
     private final StoredKey key;
@@ -148,7 +151,10 @@ final class WriteRequest extends QuorumRequest {
         replicate(minted.dot(), minted.set());
     }
 
-    /** Gives a delete that has only a token the remains of the documents that it replaces here (ADR 0045). */
+    /**
+     * Builds the remains for a delete whose context is only a token, from the local documents that it replaces (ADR
+     * 0045).
+     */
     private WriteCommand withRemains() {
         if (command.value() != null || command.remains() != null) {
             return command;
@@ -294,7 +300,8 @@ final class WriteRequest extends QuorumRequest {
         if (unmet == null || quorum.hasEnoughAnswers(unmet)) {
             return List.of();
         }
-        // Only the list that reads ask has fallbacks: a joining or leaving node may be gone before its hints are.
+        // Only the preference list used for reads has fallbacks: a joining or leaving node may be gone before it
+        // delivers its hints.
         return Arrays.stream(coordinator.routing().preferenceList(key.partition()))
                 .filter(peer -> quorum.hasAcknowledged(peer) && !unmet.isOwner(peer))
                 .filter(peer -> calls.stream().noneMatch(call -> call.peer == peer && !call.isOwner))
@@ -330,8 +337,8 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * A cluster with fewer than W members cannot give the quorum of the next owners without the joining nodes. So a write that has the
-     * quorum of its first list waits within its timeout until these nodes have opened.
+     * A cluster with fewer than W members cannot reach a quorum of the next owners without the joining nodes. So a
+     * write that has the quorum of its first list waits within its timeout until these nodes have opened.
      */
     @Override
     long retryNanos() {

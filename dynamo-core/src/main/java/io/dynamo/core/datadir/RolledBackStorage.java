@@ -16,8 +16,9 @@ public final class RolledBackStorage {
     private RolledBackStorage() {}
 
     /**
-     * Stores that recovery is needed, and only then lets the engine forget its finding. Fails if there is no other
-     * member to copy the lost data from. If the cluster state is lost too, call this again once a seed has sent it.
+     * Stores that recovery is needed, and only then lets the engine clear its rollback report. Fails if there is no
+     * other member to copy the lost data from. If the cluster state is lost too, call this again once a seed has sent
+     * it.
      */
     public static CompletableFuture<byte[]> note(StorageEngine engine, NodeSettings settings, byte[] directory) {
         String found = engine.detectedRollback().orElse("");

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link DynamoNode}: opens stores, reports health and figures, and closes the node. */
+/** Implements {@link DynamoNode}: opens stores, reports health and statistics, and closes the node. */
 public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNode.class);
@@ -160,9 +160,9 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     /**
-     * Returns the figures of the storage engine.
+     * Returns the statistics of the storage engine.
      *
-     * @return the figures by name, in dotted lower case
+     * @return the values by name, in dotted lower case
      */
     public Map<String, Long> storageStats() {
         return core.engine().statistics();

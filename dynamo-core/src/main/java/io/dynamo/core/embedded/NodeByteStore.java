@@ -110,7 +110,10 @@ final class NodeByteStore implements ByteStore {
                 () -> {});
     }
 
-    /** {@code generation} is the one in which the read began: what it has found must not be written to a later one. */
+    /**
+     * {@code generation} is the store's generation when the read began, so that its result cannot be written back after
+     * a drop.
+     */
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
         StoreMode mode =
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;

@@ -92,7 +92,10 @@ public final class PeerLink implements Peer {
         this.isSelf = id.equals(sender.id());
     }
 
-    /** Returns whether it has shown the secret. An admin can add any name, but only a join gives that an address. */
+    /**
+     * Returns whether the member has proved that it knows the secret. An admin can add any name, but it gets an address
+     * only by joining.
+     */
     boolean wasAdmitted() {
         return !stated.equals(ClusterState.NOWHERE);
     }

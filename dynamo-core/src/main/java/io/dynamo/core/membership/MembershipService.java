@@ -255,7 +255,7 @@ public final class MembershipService {
         return dataLoss.isTaken();
     }
 
-    /** Describes another cluster that has just called this node its member; empty if none has. */
+    /** Describes another cluster that recently listed this node as a member; empty if none has. */
     public String calledByForeignCluster() {
         return states.calledByForeignCluster();
     }

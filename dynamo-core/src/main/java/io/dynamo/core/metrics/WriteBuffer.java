@@ -53,7 +53,7 @@ public final class WriteBuffer {
     }
 
     /**
-     * Figures since the node started.
+     * Statistics since the node started.
      *
      * @param waiting the number of acknowledged writes that are not in the storage engine yet
      * @param most the highest number so far

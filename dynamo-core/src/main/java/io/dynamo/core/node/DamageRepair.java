@@ -30,7 +30,7 @@ final class DamageRepair {
     private final NodeServices services;
     private final MembershipService membership;
     private final NodeLanes lanes;
-    // The engine's reports that are not dealt with. The rebuilt engine may report damage before the repair has ended.
+    // Damage reports that have not been handled yet. The rebuilt engine may report damage before the repair has ended.
     private final Queue<StorageException> found = new ConcurrentLinkedQueue<>();
     private volatile String remedy = "";
     private volatile BooleanSupplier isClosed = () -> false;

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Prepares the data directories of a new cluster as its seeds would (ADR 0043). A program that starts all first members
- * saves the seconds in which seeds listen for an existing cluster.
+ * skips the few seconds that seeds spend listening for an existing cluster.
  */
 public final class Founders {
 

@@ -81,7 +81,7 @@ final class FrameReceiver implements Transport.Receiver {
 
     private void receive(Envelope envelope) {
         if (envelope.message() instanceof JoinRequest || envelope.message() instanceof ClusterStateMessage) {
-            // Both prove that their sender knows the secret. An old backup may know none of the present members.
+            // Both prove that their sender knows the secret. An old backup may know none of the current members.
             next.accept(envelope);
         } else if (!isPeer.test(envelope.from())) {
             LOG.debug("node {}: dropped a frame of '{}': not a member", id, ForeignText.sanitize(envelope.from()));

@@ -384,7 +384,7 @@ public final class NodeCore {
         return StoredKey.of(store, key, partitions());
     }
 
-    /** Sets the handler of other members' requests of administration. It is called on the first lane. */
+    /** Sets the handler of other members' admin requests. It is called on the first lane. */
     public void serveAdmin(BiConsumer<Caller, AskRequest> handler) {
         admin = handler;
     }

@@ -60,10 +60,10 @@ final class NodeHealth {
     }
 
     /**
-     * Returns whether this node has data to repair, recover or hand off. While members change, it must also have a link to
-     * each of them, or its reads would miss new owners; and a leaving node has to hand off every hint. It waits for
-     * that only once reads have moved: until then it is a fallback, and gets new hints while clients write to a removed
-     * owner.
+     * Returns whether this node has data to repair, recover or hand off. While members change, it must also have a link
+     * to each of them, or its reads would miss new owners; and a leaving node has to hand off every hint. A leaving
+     * node waits for its hints only after reads have switched. Until then it is a fallback, and gets new hints while
+     * clients write to a removed owner.
      */
     boolean isCatchingUp() {
         if (!damage.problem().isEmpty()) {

@@ -193,7 +193,7 @@ final class NodeLanes implements Lanes {
         lanes.forEach(lane -> lane.lane().execute(() -> task.accept(lane)));
     }
 
-    /** Returns a callback whose last of {@code count} calls runs {@code done}. */
+    /** Returns a callback that runs {@code done} once it has been called {@code count} times. */
     private static Runnable countdown(int count, Runnable done) {
         AtomicInteger open = new AtomicInteger(count);
         return () -> {

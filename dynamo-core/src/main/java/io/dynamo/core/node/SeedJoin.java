@@ -59,7 +59,10 @@ final class SeedJoin {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Stores the state and what the node lacks in one batch: it must never pass for an owner that has its data. */
+    /**
+     * Stores the state and the missing partitions in one batch, so that the node never appears to have data that it
+     * lacks.
+     */
     static WriteBatch admitted(ClusterState state, NodeSettings settings, byte[] directory) {
         WriteBatch batch = StoredClusterState.put(state);
         if (state.members().size() == 1) {

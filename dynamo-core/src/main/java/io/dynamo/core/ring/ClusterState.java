@@ -355,7 +355,7 @@ public final class ClusterState {
         if (standing != Standing.REMOVED || !isSwitching()) {
             return change(ignored -> all);
         }
-        // Without a member that gets partitions, the current owners have more data than the next ones.
+        // If no member gains partitions, the current owners have more data than the next ones.
         Phase then = phase == Phase.COPYING || latest().givesTo(id, owners) ? Phase.COPYING : phase;
         return with(number + 1, then, all, owners, next);
     }
@@ -415,7 +415,7 @@ public final class ClusterState {
         return with(number, phase, members, explicit, next).change(all -> all, latest().with(List.of(wanted)));
     }
 
-    /** Returns the successor in which a store is dropped (ADR 0057). A change that is in progress goes on. */
+    /** Returns the successor in which a store is dropped (ADR 0057). A change that is in progress continues. */
     public ClusterState drop(String store) {
         Placement then = next == null ? null : next.without(store, number + 1);
         return with(number + 1, phase, members, owners.without(store, number + 1), then);
@@ -426,7 +426,7 @@ public final class ClusterState {
         return next == null ? owners : next;
     }
 
-    /** Returns the random id that the cluster drew when it was founded; 0 if it is simulated. */
+    /** Returns the random id that the cluster drew when it was founded. */
     public long id() {
         return origin.id();
     }

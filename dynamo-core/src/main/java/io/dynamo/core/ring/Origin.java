@@ -4,9 +4,9 @@ import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
 /**
- * What a cluster draws at random when it is founded, and keeps for life.
+ * The random values that are generated when a cluster is founded. They never change.
  *
- * @param id tells it from other clusters; public
+ * @param id distinguishes it from other clusters; public
  * @param tokenKey signs its context tokens; known to members only. Any client could test guesses of this key against a
  *     token, so it is not derived from a secret that a person has chosen.
  */

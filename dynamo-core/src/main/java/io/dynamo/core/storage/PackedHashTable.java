@@ -25,7 +25,7 @@ final class PackedHashTable {
     private int placesTaken;
     private int count;
     private EntryArena entryArena = new EntryArena();
-    // Only a table that is scanned pays for an order.
+    // Key order is maintained only for tables that are scanned.
     private @Nullable KeyOrder order;
 
     /** Returns a copy of the value, or the value itself if it is large; null if there is none. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the steps of a purge round, from this node or another one. Confined to the lane. */
 final class PurgeRequestHandler {
 
-    /** A round is over long before this many times its wait have passed. */
+    /** A round always ends well within this multiple of its wait time. */
     private static final int WATCH_WAITS = 10;
 
     private final LaneServices services;

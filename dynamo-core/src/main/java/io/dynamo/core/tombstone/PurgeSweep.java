@@ -32,7 +32,7 @@ final class PurgeSweep {
     private @Nullable Due last;
     // The next page is read only if the members agreed to some of this one. Otherwise they would refuse it, too.
     private boolean wantsPage = true;
-    // The rounds that have not ended, and one for the sweep as long as it starts more.
+    // The number of running rounds, plus one while the sweep is still starting new ones.
     private int open = 1;
 
     /**

@@ -192,8 +192,8 @@ public final class CausalContext {
     }
 
     /**
-     * Removes actors with all their dots. An actor stays if this context has seen dots of it that are not in {@code
-     * pruned}: the node that decided to forget may not know these.
+     * Removes actors with all their dots. An actor stays if this context has seen dots of it that are not in
+     * {@code pruned}: the node that decided to prune may not know these.
      *
      * @param stays selects actors that must stay
      * @return the smaller context; this if nothing is removed

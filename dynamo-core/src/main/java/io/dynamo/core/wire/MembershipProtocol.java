@@ -263,7 +263,8 @@ public final class MembershipProtocol {
             implements Message.Notice {}
 
     /**
-     * Shows a node that asks to join that the sender reaches it. Sent to a member, it asks that member to do the same.
+     * Proves to a joining node that the sender can reach it. When sent to a member, it asks that member to greet the
+     * node too.
      *
      * @param joiner the address of that node
      */

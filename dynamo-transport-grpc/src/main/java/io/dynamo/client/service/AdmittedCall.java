@@ -111,8 +111,8 @@ abstract class AdmittedCall implements Admission.Call {
         }
         long startNanos = System.nanoTime();
         context.run(() -> {
-            // The call keeps its place until the event loop gets round to its answer. Otherwise a loop that is behind
-            // would begin every call that it reads, and the rest would grow old in the sockets, unseen.
+            // The call holds its slot until the event loop handles its response. Otherwise a lagging loop would admit
+            // every call that it reads, while the rest queue up unnoticed in the socket buffers.
             var unused = serve().whenCompleteAsync(
                             (done, failure) -> admission.ended(System.nanoTime() - startNanos > leftNanos / 4
                                     || failure != null && Failures.unwrap(failure) instanceof OverloadedException),

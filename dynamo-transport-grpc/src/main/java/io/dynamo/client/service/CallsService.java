@@ -29,10 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Serves the stream of one {@code DynamoClient} (ADR 0055). Each call in it goes the way of a unary call: through the check
- * of rights to the service {@code KeyValue}. The stream reaches nothing else.
+ * Serves the stream of one {@code DynamoClient} (ADR 0055). Each call in it takes the same path as a unary call:
+ * through the access check to the service {@code KeyValue}. The stream reaches nothing else.
  *
- * <p>It reads on only while the client takes its replies, and while {@link FloodControl} has not paused it.
+ * <p>It keeps reading only while the client consumes its replies, and while {@link FloodControl} has not paused it.
  *
  * <p>Thread: event loops.
  */
@@ -60,7 +60,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     private final Map<Long, Streamed<?>> running = new ConcurrentHashMap<>();
     private final Runnable flush = this::flush;
 
-    // The least difference between the clocks of this node and the client: that of a call that was not delayed.
+    // The smallest clock offset seen between this node and the client, which comes from the least delayed call.
     private long offsetNanos = Long.MAX_VALUE;
 
     // Guarded by this, as is the stream.
@@ -160,7 +160,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     final class Streamed<A> implements StreamObserver<A> {
         private final Long id;
 
-        /** How much longer the client waited when the call was read. */
+        /** The client's remaining timeout when the call was read. */
         final long leftNanos;
 
         private Streamed(long id, long leftNanos) {
@@ -220,7 +220,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             send();
         }
         replies.add(frame);
-        // The answers that the event loop has yet to see come first, and leave in the same message.
+        // Flush after the tasks already queued on the event loop, so that their replies join this batch.
         if (!isFlushDue) {
             isFlushDue = true;
             loop.execute(flush);
@@ -240,7 +240,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
         }
     }
 
-    /** Stops reading, or reads on. Does not block. */
+    /** Pauses or resumes reading. Does not block. */
     void setPaused(boolean paused) {
         synchronized (this) {
             isPaused = paused;

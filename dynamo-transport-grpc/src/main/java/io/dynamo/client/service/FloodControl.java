@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
  * Pauses connections that flood a node. Receiving and refusing a call costs CPU, so enough of them would leave none for
  * the calls that are served. The calls of a paused connection wait at their client, where they cost the node nothing.
  *
- * <p>A connection floods if it loses many more calls than it gets served. Paused connections resume a few at a time,
- * the oldest first, and soon if no call waits. Thread: under the lock of the {@link Admission}.
+ * <p>A connection is flooding if far more of its calls are lost (refused or timed out) than served. Paused connections
+ * resume a few at a time, the oldest first, and soon if no call waits. Thread: under the lock of the {@link Admission}.
  */
 final class FloodControl {
 
@@ -28,7 +28,7 @@ final class FloodControl {
     static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BiConsumer<Object, Boolean> setPaused;
-    // By how many calls the lost ones of a connection exceed the served ones.
+    // Lost calls minus served calls, for each connection.
     private final Map<Object, Integer> losses = new HashMap<>();
     private final Set<Object> paused = new LinkedHashSet<>();
     private long turnNanos;

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** Provides the gRPC services {@code dynamo.v1.KeyValue}, {@code Documents} and {@code Admin} of one node. */
 public final class RemoteServices {
 
-    /** Refusals that leave together cost less. */
+    /** Refusals are cheaper when sent in batches. */
     private static final long REFUSAL_INTERVAL_MILLIS = 20;
 
-    /** Waiting calls may fill this part of the heap. */
+    /** Waiting calls may use the heap size divided by this. */
     private static final int HEAP_PARTS = 16;
 
     private final Executor loop;
@@ -36,7 +36,7 @@ public final class RemoteServices {
      * Creates the services. They refuse every call until {@link #open}.
      *
      * @param timer the event loops that read the clients' calls
-     * @param loop has them run a task
+     * @param loop runs a task on them
      * @param setPaused stops or resumes new calls on the connection from an address; must not block
      */
     public RemoteServices(ScheduledExecutorService timer, Executor loop, BiConsumer<Object, Boolean> setPaused) {
@@ -66,7 +66,7 @@ public final class RemoteServices {
                 new AdminService(this).bindService());
     }
 
-    /** Returns the service for the streams of {@code DynamoClient}, which has its guard check each call. */
+    /** Returns the service for {@code DynamoClient} streams. The guard checks each call in a stream. */
     public ServerServiceDefinition streams(CallsService.Guard guard) {
         return CallsService.of(new KeyValueService(this, admission), guard, loop);
     }

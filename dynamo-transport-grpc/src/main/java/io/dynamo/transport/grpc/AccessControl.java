@@ -168,7 +168,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
                     + ": see transport.grpc.access on the nodes");
         }
-        // A request with a mode defines a new store for good. That is left to those who may write it.
+        // A request with a mode permanently defines a new store, so only callers with write access may do that.
         FieldDescriptor mode = request.getDescriptorForType().findFieldByName("mode");
         return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
                 ? request

@@ -116,7 +116,9 @@ final class Credentials {
         }
     }
 
-    /** Logs one line a minute for all refused certificates, as strangers choose the names in theirs. */
+    /**
+     * Logs at most one line a minute for all refused certificates, because untrusted callers choose the names in them.
+     */
     private static void logRefusal(LogOnce callers, String subject, String why) {
         callers.once(
                 Level.WARN,

@@ -32,8 +32,8 @@ import java.util.logging.Logger;
 final class GrpcEndpoint {
 
     /**
-     * Logs each connection that does not speak HTTP/2, at INFO and with a stack trace, so that strangers could fill the
-     * disk. Held here, because java.util.logging forgets the level of a logger that is not referenced.
+     * Logs each connection that does not speak HTTP/2, at INFO and with a stack trace, so untrusted callers could fill
+     * the disk. Held here, because java.util.logging forgets the level of a logger that is not referenced.
      */
     private static final Logger CONNECTIONS =
             Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");

@@ -25,7 +25,7 @@ final class StreamErrors {
                 text.append(": ").append(cause.getMessage());
             }
         }
-        // The peer chooses a part of it.
+        // Part of the text comes from the peer.
         return FrameStreamService.sanitize(text.toString(), CHARS_MAX);
     }
 

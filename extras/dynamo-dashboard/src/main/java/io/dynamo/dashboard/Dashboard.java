@@ -130,7 +130,7 @@ public final class Dashboard implements AutoCloseable {
         }
 
         /**
-         * Demands a secret of every visitor. A browser asks for it as the password, with any user name.
+         * Requires a secret from every visitor. A browser asks for it as the password, with any user name.
          *
          * @param secret at least 16 characters
          * @return these settings
@@ -156,7 +156,7 @@ public final class Dashboard implements AutoCloseable {
         }
 
         /**
-         * Lists the keys of a store, and shows its values: text as it is, records as JSON, other bytes by their number.
+         * Lists the keys of a store, and shows its values: text as it is, records as JSON, other values by their size.
          *
          * @param store the name of the store
          * @return these settings
@@ -227,7 +227,7 @@ public final class Dashboard implements AutoCloseable {
                         Base64.getMimeDecoder().decode(header.substring("Basic ".length())), StandardCharsets.UTF_8)
                 : "";
         byte[] password = login.substring(login.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
-        // Its time depends on the length of the first argument alone.
+        // A constant-time comparison: its duration depends only on the length of the first argument.
         if (!MessageDigest.isEqual(password, secret.getBytes(StandardCharsets.UTF_8))) {
             call.header(
                     "WWW-Authenticate",

@@ -83,13 +83,15 @@ public final class Backup {
         return this;
     }
 
-    /** Goes on without members that are down, as long as each key has one owner. The file may then lack recent writes. */
+    /**
+     * Continues without members that are down, as long as each key has one owner. The file may then lack recent writes.
+     */
     public Backup degraded() {
         mayDegrade = true;
         return this;
     }
 
-    /** Takes all that the cluster gives. By default a backup does so only while the cluster serves nobody else. */
+    /** Turns throttling off. By default a backup runs at full speed only while the cluster has no other traffic. */
     public Backup fullSpeed() {
         isFullSpeed = true;
         return this;
@@ -108,8 +110,8 @@ public final class Backup {
     }
 
     /**
-     * Writes the backup to a file that only its owner may read. It replaces an earlier file only once it is whole and
-     * on the disk.
+     * Writes the backup to a file that only its owner may read. It replaces an earlier file only once it is complete
+     * and synced to disk.
      *
      * @see #writeTo(OutputStream)
      */
@@ -137,7 +139,7 @@ public final class Backup {
     }
 
     /**
-     * Writes the backup to a stream, and leaves it open. What a failed backup has written cannot be restored.
+     * Writes the backup to a stream, and leaves it open. The output of a failed backup cannot be restored.
      *
      * @throws UnavailableException if a member stays down or recovering for longer than the {@linkplain #maxWait maximum wait}
      * @throws IllegalArgumentException if the cluster lacks a store that was named
@@ -233,7 +235,7 @@ public final class Backup {
             return stores;
         }
 
-        /** Scans all owners of each key. After a failure it goes on behind the last key that it has saved. */
+        /** Scans all owners of each key. After a failure it resumes after the last saved key. */
         private void save(String name, StoreMode mode, RestoreLimits limits, BackupWriter writer) throws IOException {
             Store<byte[]> store = SavedKey.open(dynamo, name, mode);
             String last = null;
@@ -266,7 +268,10 @@ public final class Backup {
             }
         }
 
-        /** Returns how many owners serve the reads of a key: N, or fewer in a small cluster, where a joiner is none yet. */
+        /**
+         * Returns how many owners serve the reads of a key: N, or fewer in a small cluster. A joining node counts only
+         * after reads have switched to it.
+         */
         private int owners(String store) {
             ClusterAdmin.Membership now = dynamo.admin().members();
             long nodes = now.moves().isEmpty()

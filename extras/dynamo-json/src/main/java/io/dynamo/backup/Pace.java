@@ -26,7 +26,7 @@ final class Pace {
     private final boolean isFullSpeed;
     private boolean isShared;
     private long wokeNanos = System.nanoTime();
-    // A job that ends at once need not listen.
+    // Delay the first check for other traffic, so that a short job never pauses for it.
     private long listenNanos = wokeNanos + 2 * LISTEN_NANOS;
     private long failedNanos;
     private boolean isFailing;
@@ -67,12 +67,15 @@ final class Pace {
         }
     }
 
-    /** Returns whether others have sent requests when this job last listened. */
+    /** Returns whether the last check found other traffic. */
     boolean isShared() {
         return isShared;
     }
 
-    /** Notes a success, while no request of this job is running. Now and then it listens for those of others. */
+    /**
+     * Records a success, and periodically checks for other traffic. Call it only while this job has no request in
+     * flight.
+     */
     void advance() throws InterruptedIOException {
         stopIfInterrupted();
         isFailing = false;
@@ -97,7 +100,10 @@ final class Pace {
         }
     }
 
-    /** Notes a success of a scan. In a shared cluster it rests in proportion to its work, so longer if that is busy. */
+    /**
+     * Records a successful scan. With other traffic, it pauses in proportion to the time worked, and so longer on a
+     * busy cluster.
+     */
     void advanceAndRest() throws InterruptedIOException {
         advance();
         long workedNanos = System.nanoTime() - wokeNanos;

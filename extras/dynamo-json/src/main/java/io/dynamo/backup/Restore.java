@@ -53,10 +53,10 @@ import org.jspecify.annotations.Nullable;
  * Restore.from(file).store("carts").key("alice").overwrite().into(dynamo);  // one key, as it was
  * }</pre>
  *
- * <p>The whole file is checked before the first write. Keys that are as in the file are skipped, so an interrupted
- * restore is simply run again. A record is restored as a change, so concurrent updates count on top of it. A key
- * that cannot be restored does not stop the others: <b>look at {@link Summary#problems()}</b>.
- * <b>Keys that were deleted since the backup come back.</b> Memory does not grow with the data.
+ * <p>The whole file is checked before the first write. Keys that already match the file are skipped, so an interrupted
+ * restore can simply be run again. A record is restored as a change, so concurrent updates count on top of it. A key
+ * that cannot be restored does not stop the others: <b>look at {@link Summary#problems()}</b>. <b>Keys that were
+ * deleted since the backup come back.</b> Memory does not grow with the data.
  *
  * <p>Thread: one at a time. Restoring blocks; an interrupt ends it with {@link InterruptedIOException}.
  */
@@ -93,7 +93,7 @@ public final class Restore {
         REPLACED,
         /** The file lacks the key, and the restore is {@linkplain Restore#exact() exact}. */
         DELETED,
-        /** The key is as in the file already. */
+        /** The key already matches the file. */
         EQUAL,
         /** The key has another value, and keeps it. */
         KEPT,
@@ -129,7 +129,9 @@ public final class Restore {
         return this;
     }
 
-    /** Confirms that every store of the file is to be {@linkplain #overwrite() overwritten}, also one of sessions. */
+    /**
+     * Confirms that every store of the file is to be {@linkplain #overwrite() overwritten}, including session stores.
+     */
     public Restore allStores() {
         isAllStores = true;
         return this;
@@ -352,7 +354,7 @@ public final class Restore {
             return batch.size() >= (pace.isShared() ? BATCH_KEYS_SHARED : BATCH_KEYS) || batchBytes >= BATCH_BYTES;
         }
 
-        /** Reads the replaced keys again, once the updates that had read their old values have had time to write. */
+        /** Rereads the replaced keys, after giving concurrent updates that read the old values time to write. */
         private void verify() throws IOException {
             flush();
             pace.sleep(unverified.isEmpty() ? 0 : VERIFY_AFTER.toNanos());
@@ -417,7 +419,7 @@ public final class Restore {
             batchBytes = 0;
         }
 
-        /** Deletes what the file lacks, among the keys with a share of all hashes: only so many fit into memory. */
+        /** Deletes keys that are not in the file. Handles one slice of the hash space at a time, to bound memory. */
         private void deleteOthers(long share, long shares) throws IOException {
             MessageDigest digest = BackupWriter.sha256();
             LongStream.Builder inFile = LongStream.builder();

@@ -119,7 +119,10 @@ final class Jackson {
         }
     }
 
-    /** Writes the elements of a set in the order of their text, and checks that a field loses no order that it declares. */
+    /**
+     * Writes the elements of a set in the order of their text, and checks that no field has an ordered type whose order
+     * would be lost.
+     */
     private static final class CollectionWriter extends DelegatingSerializer {
         private final @Nullable BeanProperty field;
 

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *   <li>A {@link Sum} counts each acknowledged update exactly once.
  *   <li>Setting an element or entry wins over its concurrent removal. Removing a nested record wins over a concurrent
  *       change inside it.
- *   <li>A class keeps the stored fields that it does not have. It reads those that are not stored yet from the initial record.
+ *   <li>Stored fields that the class does not declare are preserved. Fields that are not stored yet take their values
+ *       from the initial record.
  * </ul>
  *
  * <p>Thread, limits and errors: as for {@link Store}. Reading a value that does not fit the class, or that its
@@ -104,7 +105,7 @@ public final class Records<R extends Record> {
         }
     }
 
-    /** Deletes a record. A concurrent update keeps only what it has changed itself. */
+    /** Deletes a record. If there is a concurrent update, only the changes that it made survive. */
     public void delete(String key, Option... options) {
         store.delete(key, options);
     }

@@ -75,7 +75,10 @@ public final class DynamoSessionAutoConfiguration {
                 InstantSource.system());
     }
 
-    /** Lets the repository recognize the caller's session during a login. {@code @EnableWebMvc} turns Spring Boot's off. */
+    /**
+     * Lets the repository recognize the caller's session during a login. {@code @EnableWebMvc} disables Spring Boot's
+     * own filter.
+     */
     @Bean
     @ConditionalOnMissingBean(value = RequestContextFilter.class, name = "requestContextFilter")
     static RequestContextFilter dynamoRequestContextFilter() {

@@ -224,7 +224,7 @@ public final class InspectedCluster implements ClusterBackend {
         listener = events;
     }
 
-    /** Returns when the members watch the key, so that the next request for it is traced. */
+    /** Blocks until the members are watching the key, so that the next request for it is traced. */
     @Override
     public void watch(String key) {
         if (watched.all().isEmpty()) {

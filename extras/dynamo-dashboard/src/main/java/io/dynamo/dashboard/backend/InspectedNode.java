@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeAccess {
 
-    /** Each place names all members, so an answer about more keys could exceed a frame. */
+    /** Each result lists all members, so a response for more keys could exceed a frame. */
     private static final int PLACES_MAX = 200;
 
     private CompletableFuture<AdminResponse> ask(AdminRequest.Builder request) {

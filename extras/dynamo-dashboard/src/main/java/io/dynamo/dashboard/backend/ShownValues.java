@@ -20,7 +20,7 @@ public final class ShownValues {
 
     private ShownValues() {}
 
-    /** Shows text as it is, a document as JSON if {@code dynamo-json} is present, and other bytes by their number. */
+    /** Shows text as it is, a document as JSON if {@code dynamo-json} is present, and other values by their size. */
     public static String any(byte[] value) {
         String text = new String(value, StandardCharsets.UTF_8);
         return BINARY.matcher(text).find()

@@ -122,12 +122,15 @@ public final class ClusterWatch implements AutoCloseable {
         ended(words);
     }
 
-    /** Names the change that has just ended. */
+    /** Sets the description of the change that has just ended. */
     public void ended(String words) {
         news(words, state().members().number());
     }
 
-    /** Names the news up to a step. The next step belongs to a change that the dashboard did not start. */
+    /**
+     * Sets the description of the latest change, valid up to a step. Later steps belong to a change that the dashboard
+     * did not start.
+     */
     public void news(String words, long step) {
         news = words;
         newsUntil = step;

@@ -112,7 +112,10 @@ public final class GossipNews {
         round.add(talk);
     }
 
-    /** Limits a round, news first: a large cluster has hundreds of exchanges each second. */
+    /**
+     * Limits the exchanges shown per round, preferring those that carried a change. A large cluster has hundreds each
+     * second.
+     */
     private List<Talk> worthShowing() {
         return round.stream()
                 .sorted(Comparator.comparing(Talk::changed).reversed())

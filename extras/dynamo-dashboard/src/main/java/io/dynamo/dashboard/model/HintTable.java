@@ -73,7 +73,7 @@ public final class HintTable {
         return true;
     }
 
-    /** Removes a holder's hints from before a time at which it reported hints for these targets only. */
+    /** Removes a holder's hints that are older than its report, unless the report lists their target. */
     synchronized void reported(String holder, Set<String> targets, long millis) {
         hints.values()
                 .removeIf(hint ->

@@ -92,7 +92,7 @@ public final class KeyHistory {
         return changed;
     }
 
-    /** The versions have the values, once for all nodes. */
+    /** Values are stored once, with the versions, rather than for each node. */
     private static LocalRecord withoutValues(LocalRecord record) {
         List<LocalVersion> bare = record.versions().stream()
                 .map(version -> new LocalVersion(version.writtenBy(), version.writtenAt(), Optional.empty()))

@@ -17,7 +17,7 @@ public final class VirtualDisk {
 
     private static final int SLOW_FACTOR = 100;
 
-    /** How many writes may wait. It is low by default, so that simulations meet the refusal. */
+    /** How many writes may wait. It is low by default, so that simulations exercise the refusal. */
     int waitingMax = 12;
 
     private final SeededRandom random;

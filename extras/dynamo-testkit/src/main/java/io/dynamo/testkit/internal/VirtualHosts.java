@@ -110,7 +110,7 @@ public final class VirtualHosts {
         on(port).runtime().pauseUntil(scheduler.nowNanos() + time.toNanos());
     }
 
-    /** Changes the delays and losses of frames, and mends all cuts. */
+    /** Changes the delays and losses of frames, and repairs all cuts. */
     public void network(SimulationProfile.Network profile) {
         network.heal();
         network.become(profile);
