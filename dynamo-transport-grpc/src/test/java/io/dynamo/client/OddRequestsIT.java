@@ -80,6 +80,7 @@ class OddRequestsIT {
             assertRefused(
                     ask(member, about("s").setEvents(Events.newBuilder().addAllKeys(Collections.nCopies(65, "k")))),
                     "watched keys = 65");
+            assertRefused(ask(member, AdminRequest.newBuilder().setStatus(true)), "only members");
             UnknownFieldSet later =
                     UnknownFieldSet.newBuilder().mergeVarintField(99, 1).build();
             assertRefused(ask(member, about("s").setOwners(true).setUnknownFields(later)), "same version");

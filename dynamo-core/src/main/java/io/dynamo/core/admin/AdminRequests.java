@@ -59,13 +59,9 @@ final class AdminRequests {
         CompletableFuture<AdminResponse> result = new CompletableFuture<>();
         Consumer<String> fail =
                 why -> result.completeExceptionally(new UnavailableException("node " + member + ": " + why));
-        // An operator needs these most under overload, and their callers limit them.
-        boolean mayShed = !request.hasStatus() && !request.hasSize();
         services.lane().execute(() -> {
             Peer peer = core.membership().peer(member);
-            if (peer == null
-                    || !peer.isLinked()
-                    || mayShed && services.requests().isFull()) {
+            if (peer == null || !peer.isLinked() || services.requests().isFull()) {
                 fail.accept("it cannot be asked now");
                 return;
             }

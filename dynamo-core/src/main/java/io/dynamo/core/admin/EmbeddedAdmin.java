@@ -88,9 +88,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
     public CompletableFuture<AdminResponse> ask(String member, AdminRequest request) {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
-                    if (request.hasSize()) {
+                    if (request.hasSize() || request.hasStatus()) {
                         throw new IllegalArgumentException(
-                                "only members may ask for the size of a partition: ask for a plan");
+                                "only members may send this request: ask for a plan, or for the cluster's status");
                     }
                     handlers.check(request);
                     return requests.ask(member, request);

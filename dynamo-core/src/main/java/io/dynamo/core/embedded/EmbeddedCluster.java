@@ -9,6 +9,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.Member;
 import io.dynamo.core.node.BoundTransport;
 import io.dynamo.core.node.Founders;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.storage.CloseShieldStorageEngine;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.transport.InProcessNetwork;
@@ -99,7 +100,7 @@ final class EmbeddedCluster implements LocalCluster {
             if (opener.isNew(engine)) {
                 empty.add(opener);
             } else {
-                start(opener, endpoints.get(openers.indexOf(opener)));
+                checkFounders(start(opener, endpoints.get(openers.indexOf(opener))));
             }
         }
         if (running.isEmpty()) {
@@ -107,6 +108,15 @@ final class EmbeddedCluster implements LocalCluster {
             openers.forEach(opener -> opener.found(founders));
         }
         empty.forEach(opener -> start(opener, endpoints.get(openers.indexOf(opener))));
+    }
+
+    private void checkFounders(EmbeddedNode node) {
+        ClusterState state = node.core().membership().state();
+        if (state.number() == 0 && state.currentIds().size() > members.size()) {
+            throw new IllegalArgumentException(
+                    "nodes = " + members.size() + ", but the data belongs to a cluster of " + state.currentIds()
+                            + "; allowed: at least " + state.currentIds().size());
+        }
     }
 
     private EmbeddedNode start(NodeOpener opener, BoundTransport endpoint) {

@@ -2,6 +2,7 @@ package io.dynamo.server;
 
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -64,6 +65,19 @@ class ThreeNodesIT {
             assertThat(notes(cluster.node("a")).get("k", Option.r(1)).siblings())
                     .containsExactly("one");
         }
+    }
+
+    @Test
+    @Tag("deep")
+    void cluster_reopenedWithFewerNodes_isRefused(@TempDir Path directory) {
+        DynamoConfig config = DynamoConfig.empty()
+                .with("storage.engine", "rocksdb")
+                .with("storage.rocksdb.path", directory)
+                .with("cluster.ready-timeout", "1s");
+        DynamoNode.local(2, config).close();
+
+        assertThatThrownBy(() -> DynamoNode.local(1, config).close()).hasMessageContainingAll("nodes = 1", "[a, b]");
+        DynamoNode.local(2, config).close();
     }
 
     private static Store<String> notes(DynamoNode node) {
