@@ -128,7 +128,7 @@ final class KeyRestore {
             change = new DocumentRestore();
             foundBytes = SavedKey.bytes(found);
             if (!change.change(current, saved).hasPendingChanges()
-                    && SavedKey.expiry(found).equals(SavedKey.expiry(wanted.values()))) {
+                    && Objects.equals(SavedKey.end(found), SavedKey.end(wanted.values()))) {
                 return DONE;
             }
         }

@@ -79,7 +79,7 @@ record SavedKey(String store, String key, List<Value> values) {
         return last == null ? Option.neverExpires() : Option.expiresAt(last);
     }
 
-    private static @Nullable Instant end(List<Value> values) {
+    static @Nullable Instant end(List<Value> values) {
         Instant last = Collections.max(values.stream()
                 .map(value -> value.expires == null ? Instant.MAX : value.expires)
                 .toList());
