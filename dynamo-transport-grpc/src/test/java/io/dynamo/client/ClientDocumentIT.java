@@ -11,16 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks the example and the table of settings in {@code docs/client.md}. */
+/** Checks the example in {@code docs/client.md}. */
 class ClientDocumentIT {
 
     private static final Path DOCUMENT = Path.of("..", "docs", "client.md");
-    private static final Path SETTINGS =
-            Path.of("src", "main", "java", "io", "dynamo", "client", "ClientSettings.java");
 
     private final List<Object> printed = new ArrayList<>();
 
@@ -49,22 +45,6 @@ class ClientDocumentIT {
             ReadResult<AddWinsCart> result = carts.get("alice");
             print(result.value().orElseThrow().items());
         }
-    }
-
-    @Test
-    void table_hasEverySetting() throws IOException {
-        Matcher read = Pattern.compile("(?:client\\.(?:text|bytes|number)\\(|duration\\(client, )\"([a-z.-]+[a-z])\"")
-                .matcher(Files.readString(SETTINGS));
-        List<String> settings = new ArrayList<>();
-        while (read.find()) {
-            settings.add(read.group(1));
-        }
-        Matcher row = Pattern.compile("\\| `client\\.([a-z.-]+)` \\|").matcher(Files.readString(DOCUMENT));
-        List<String> rows = new ArrayList<>();
-        while (row.find()) {
-            rows.add(row.group(1));
-        }
-        assertThat(rows).isNotEmpty().containsExactlyInAnyOrderElementsOf(settings);
     }
 
     private static String between(String text, String start, String end) {

@@ -102,8 +102,9 @@ abstract class StoreContract extends ScanContract {
         carts(elsewhere()).update("deleted and written anew", StoreContract::oneMoreBook);
 
         int usual = bytesAfterManyAdds("untouched");
-        assertThat(bytesAfterManyAdds("deleted")).isLessThanOrEqualTo(usual + 20);
-        assertThat(bytesAfterManyAdds("deleted and written anew")).isLessThanOrEqualTo(usual + 20);
+        // The other client is one more writer, and its delete begins a generation.
+        assertThat(bytesAfterManyAdds("deleted")).isLessThanOrEqualTo(usual + 30);
+        assertThat(bytesAfterManyAdds("deleted and written anew")).isLessThanOrEqualTo(usual + 30);
     }
 
     private int bytesAfterManyAdds(String key) {
