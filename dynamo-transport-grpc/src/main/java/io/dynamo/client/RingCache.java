@@ -71,7 +71,7 @@ final class RingCache {
      * Fetches the ring from the first seed that answers. The first call of a process is slow, as it loads and compiles
      * its code. So silent seeds are asked again within {@code client.connect-timeout}.
      *
-     * @param waits whether to ask again also if the seeds are down, or do not serve yet
+     * @param waits whether to ask again even if the seeds are down, or do not serve yet
      * @throws UnavailableException if none answers; with the reasons of the last attempts
      * @throws IllegalStateException if the seed belongs to another cluster
      */

@@ -50,7 +50,7 @@ final class KeyRestore {
      * The store that a key goes into.
      *
      * @param store null in a dry run if the cluster lacks it, since opening would define it
-     * @param documents the same store; null also if it does not merge siblings
+     * @param documents the same store; also null if it does not merge siblings
      */
     record Target(
             @Nullable AsyncStore<byte[]> store, @Nullable AsyncStore<Document> documents, RestoreLimits limits) {}

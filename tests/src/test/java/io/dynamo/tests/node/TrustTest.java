@@ -169,7 +169,7 @@ class TrustTest {
     @ParameterizedTest
     @ValueSource(strings = {"ops", "c"})
     void expectedName_withoutTheSecret_isNeitherBelievedNorAnswered(String name) {
-        // The address of a seed would get heartbeats, whoever has it.
+        // Any process at the address of a seed would get heartbeats.
         List.of("a", "b").forEach(id -> cluster.restart(id, "cluster.seeds.0", "test:" + TestCluster.FIRST_PORT));
         Handshake ofC = cluster.network.sent(Handshake.class).stream()
                 .filter(sent -> sent.from().equals("c"))
