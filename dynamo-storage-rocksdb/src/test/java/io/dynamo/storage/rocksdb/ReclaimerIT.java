@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that deleted data gives its disk space back without further writes, from table files and from blob files. */
 @ParameterizedClass
 @ValueSource(ints = {8_000, 10_000})
+@Tag("deep")
 class ReclaimerIT {
     private static final long ALL_BYTES = 16_000_000;
 
@@ -77,7 +78,6 @@ class ReclaimerIT {
     }
 
     @Test
-    @Tag("deep")
     void range_deletedBeforeARestart_isReclaimedLater() throws IOException {
         restart();
         write(new WriteBatch().deleteRange(KeySpace.RECORDS, key(0), key(keys / 2)));
@@ -89,7 +89,6 @@ class ReclaimerIT {
     }
 
     @Test
-    @Tag("deep")
     void oneKey_amongMany_waitsForSomeRounds() {
         restart();
         write(new WriteBatch().delete(KeySpace.RECORDS, key(0)));
@@ -100,7 +99,6 @@ class ReclaimerIT {
 
     /** RocksDB compacts when it has four new files. Each of them keeps one value that is not overwritten. */
     @Test
-    @Tag("deep")
     void overwrittenValues_areReclaimed() {
         SplittableRandom random = new SplittableRandom(2);
         for (int first = 1; first <= 3; first++) {

@@ -47,6 +47,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores a backup into the cluster that it came from, whose keys have changed since. */
+@Tag("deep")
 class RestoreTest {
     private static final Map<String, Set<String>> SAVED =
             Map.of("same", Set.of("1"), "changed", Set.of("1"), "deleted", Set.of("1", "2"));

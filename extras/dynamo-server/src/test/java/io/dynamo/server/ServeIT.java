@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the packaged program with one node. */
+@Tag("deep")
 class ServeIT {
 
     private final int port = FreePorts.inARow(2);
@@ -45,7 +46,6 @@ class ServeIT {
     }
 
     @Test
-    @Tag("deep")
     void putAndGet_inTheLocaleC_keepEveryByte_andLogNothing() {
         String dynamo =
                 "LC_ALL=C " + String.join(" ", DynamoJar.command(List.of("client.timeout=10s"), "--connect", address));
@@ -64,7 +64,6 @@ class ServeIT {
     }
 
     @Test
-    @Tag("deep")
     void serve_stoppedByCtrlC_closesItsNode_andFindsItsDataAgain() {
         List<String> command = ChildProcess.interruptible(DynamoJar.command(onPort, "serve"));
         try (ChildProcess first = new ChildProcess(directory, command);
@@ -84,7 +83,6 @@ class ServeIT {
     }
 
     @Test
-    @Tag("deep")
     void serve_withWrongSettings_namesEachWithItsOrigin() throws IOException {
         Files.writeString(directory.resolve("wrong.conf"), "dynamo {\n  quorom.n = 3\n}\n");
 
@@ -93,7 +91,6 @@ class ServeIT {
     }
 
     @Test
-    @Tag("deep")
     void serve_onAPortInUse_namesThePort() throws IOException {
         try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
             assertThat(output(1, onPort, "serve")).contains("" + port);
@@ -101,7 +98,6 @@ class ServeIT {
     }
 
     @Test
-    @Tag("deep")
     void change_withTls_needsACertificateThatTheNodeAllows() throws Exception {
         Certificates own = Certificates.make(directory, "node", "a");
         Certificates shop = Certificates.make(directory, "shop", "shop-client");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Members join, leave and are replaced under load: no value is lost or stale, and nothing is refused.
  * {@code -Dgrowing.rounds=50} repeats each change 50 times, and prints the number of operations.
  */
+@Tag("deep")
 class GrowingTest extends GrowingCluster {
 
     @Test
@@ -149,7 +150,6 @@ class GrowingTest extends GrowingCluster {
     }
 
     @Test
-    @Tag("deep")
     void node_downForAYear_catchesUp() {
         open(4, 3);
         for (int key = 0; key < KEYS; key++) {
@@ -262,7 +262,6 @@ class GrowingTest extends GrowingCluster {
 
     /** Then only a forgotten copy has the old values. Owners that get their partitions back would show it. */
     @Test
-    @Tag("deep")
     void deletedValues_stayDeleted_wheneverPartitionsMove() {
         SimulationProfile base = profile(4, 3);
         open(base.with(base.bounds().repairing(SECOND.multipliedBy(10)).purging(SECOND)));

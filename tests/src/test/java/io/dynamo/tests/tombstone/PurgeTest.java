@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A tombstone is purged only when it is proven that no older version is left anywhere. */
+@Tag("deep")
 class PurgeTest {
 
     /** Covers the lifetimes of sessions and messages, the clock skew, and a purge round with its wait. */
@@ -127,7 +128,6 @@ class PurgeTest {
     }
 
     @Test
-    @Tag("deep")
     void expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry() {
         try (TestCluster cluster = cluster(3)) {
             Option hour = Option.expiresAfter(Duration.ofHours(1));
@@ -238,7 +238,6 @@ class PurgeTest {
     }
 
     @Test
-    @Tag("deep")
     void downMember_blocksPurge_andIsNamed() {
         try (TestCluster cluster = cluster(3)) {
             String asker = firstOwner(cluster, "k");
@@ -263,7 +262,6 @@ class PurgeTest {
     }
 
     @Test
-    @Tag("deep")
     void nonOwner_votesToo() {
         try (TestCluster cluster = cluster(4)) {
             String key = cluster.keyNotOn("d", 3);
@@ -421,7 +419,6 @@ class PurgeTest {
     }
 
     @Test
-    @Tag("deep")
     void purgingOff_keepsTombstones_butStillVotes() {
         try (TestCluster cluster =
                 TestCluster.of(3, "anti-entropy.interval", "1h", "tombstones.purge-interval", "off")) {

@@ -25,9 +25,11 @@ import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clock truncation bounds version vectors, and can bring old values back (Dynamo §4.4, paper row P24, traps T8). */
+@Tag("deep")
 class ClockTruncationTest {
 
     private static final String SETTING = "stores.notes.clock-truncation";

@@ -11,9 +11,11 @@ import io.dynamo.testkit.contract.StorageEngineContract;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The slow engine must keep the contract of every storage engine. */
+@Tag("deep")
 class SlowStorageEngineTest extends StorageEngineContract {
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * <p>A wish list is merged in two ways. {@code union} is correct. {@code longer} keeps the longer list, and its first
  * argument if both are equally long. So it is not commutative, and it loses items that only the other list contains.
  */
+@Tag("deep")
 class OwnReconcilerTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);
