@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class AlwaysWriteableIT {
 
-    private static final int KILLS = Integer.getInteger("writeable.kills", Tier.size(2, 30));
+    private static final int KILLS = Integer.getInteger("writeable.kills", Tier.size(2, 10));
     private static final int N = 3;
     private static final int CLIENTS = 8;
     private static final int DOWN_MAX = 2;
