@@ -8,7 +8,6 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.ChildProcess;
-import io.dynamo.testkit.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +37,9 @@ class LeakIT {
 
     @Test
     @Tag("nightly")
-    @Tag("deep")
     void openAndClose_manyTimes_leaksNoMemory() throws Exception {
         Assumptions.assumeTrue(Files.exists(Path.of("/proc/self/status")), "no /proc: resident memory cannot be read");
-        int opens = Integer.getInteger("dynamo.opens", Tier.size(100, 1_000));
+        int opens = Integer.getInteger("dynamo.opens", 1_000);
         String answer;
         try (ChildProcess process = Engines.java(temporary, temporary, Opener.class, "data", "" + opens)) {
             assertThat(process.exitCode(Duration.ofMinutes(25)))

@@ -27,7 +27,7 @@ class SimSafetyTest {
     @Tag("deep")
     @Tag("nightly")
     void directedProfile_keepsItsPromises(String profile) {
-        keepsItsPromises(profile, 0, 3, 25);
+        keepsItsPromises(profile, 0, 2, 25);
     }
 
     @ParameterizedTest

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs one day of the {@link Soak}, and counts what would grow over a month. */
-@Tag("deep")
+@Tag("nightly")
 class SoakIT {
 
     @Test
