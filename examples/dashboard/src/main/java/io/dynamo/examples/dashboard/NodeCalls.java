@@ -38,8 +38,8 @@ import tools.jackson.databind.JsonNode;
  */
 final class NodeCalls {
 
-    /** Longer than any request may take. */
-    private static final long ANSWER_SECONDS_MAX = 5;
+    /** Long enough for a cold JVM on a busy machine. Calls to a node that dies or pauses fail at once. */
+    private static final long ANSWER_SECONDS_MAX = 60;
 
     private static final Map<String, Class<?>> EVENTS = Stream.of(NodeEvent.class.getPermittedSubclasses())
             .collect(Collectors.toMap(Class::getSimpleName, Function.identity()));
@@ -70,6 +70,7 @@ final class NodeCalls {
     private final Map<Long, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
     private final StagingInspector inspector = proxy(StagingInspector.class);
     private final ClusterAdmin admin = proxy(ClusterAdmin.class);
+    private volatile boolean isPaused;
 
     NodeCalls(String node, PrintWriter out) {
         this.node = node;
@@ -114,7 +115,8 @@ final class NodeCalls {
 
     private JsonNode await(CompletableFuture<JsonNode> answer) {
         try {
-            return answer.orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).join();
+            return answer.orTimeout(isPaused ? 0 : ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof ProblemException problem ? problem : silent();
         }
@@ -126,8 +128,18 @@ final class NodeCalls {
                 .exception();
     }
 
+    /** Stops waiting for answers, until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+        fail();
+    }
+
+    void resume() {
+        isPaused = false;
+    }
+
     /** Fails all pending calls. */
-    void fail() {
+    private void fail() {
         waiting.values().forEach(answer -> answer.completeExceptionally(silent()));
     }
 

@@ -116,7 +116,7 @@ final class NodeProcess {
             Process started = new ProcessBuilder("sh", "-c", PAUSE, Long.toString(process.pid())).start();
             pause = started;
             started.inputReader(StandardCharsets.UTF_8).readLine();
-            calls.fail();
+            calls.pause();
         } catch (IOException e) {
             throw Problem.of(501, "Not implemented", "pausing a process needs a POSIX shell")
                     .exception();
@@ -133,6 +133,7 @@ final class NodeProcess {
             }
             end(pause);
             pause = null;
+            calls.resume();
         }
     }
 
