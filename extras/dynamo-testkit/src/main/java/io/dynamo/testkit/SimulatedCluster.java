@@ -6,6 +6,7 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,26 @@ public final class SimulatedCluster {
     }
 
     /**
+     * Starts a cluster in several zones, such as regions, as {@link #start(long, int, DynamoConfig)} does. The zones are
+     * next to each other until you set a {@link #distance}.
+     *
+     * @param nodesByZone the number of nodes in each zone, at most 26 in all. They are named in the order of the zones' names:
+     *     with three each, {@code eu} has {@code a} to {@code c}, and {@code us} has {@code d} to {@code f}
+     */
+    public static SimulatedCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
+        return new SimulatedCluster(VirtualCluster.start(seed, nodesByZone, config));
+    }
+
+    /**
+     * Sets the distance between two zones, also for nodes that join later. It is not a fault, so {@link #heal} keeps it.
+     *
+     * @param roundTrip the time that is added to a round trip, half in each direction; at most a minute
+     */
+    public void distance(String zone, String other, Duration roundTrip) {
+        cluster.distance(zone, other, roundTrip);
+    }
+
+    /**
      * Returns a node for an application. If the node is down, this starts it and lets time pass, as {@link
      * DynamoNode#open} would. Do not use the nodes and stores from before a crash.
      *
@@ -69,6 +90,11 @@ public final class SimulatedCluster {
         return cluster.ids();
     }
 
+    /** Returns the {@link #ids()} of the nodes in one zone. */
+    public List<String> ids(String zone) {
+        return cluster.ids(zone);
+    }
+
     /**
      * Returns a node.
      *
@@ -82,9 +108,19 @@ public final class SimulatedCluster {
      * Starts a new node, which joins the cluster.
      *
      * @return its id: the next letter
+     * @throws IllegalStateException if the cluster has zones: use {@link #join(String)}
      */
     public String join() {
         return cluster.join();
+    }
+
+    /**
+     * Starts a new node in a zone, which may be new as well. The node joins the cluster.
+     *
+     * @return its id: the next letter
+     */
+    public String join(String zone) {
+        return cluster.join(zone);
     }
 
     /** Cuts the power of a node, so that its disk loses unsynced data. Does nothing if the node is down. */
@@ -184,6 +220,11 @@ public final class SimulatedCluster {
     /** Cuts all links between a node and the others. */
     public void isolate(String id) {
         cluster.isolate(id);
+    }
+
+    /** Cuts all links between a zone and the others, until {@link #repairLinks} or {@link #heal}. Links within it work. */
+    public void isolateZone(String zone) {
+        cluster.isolateZone(zone);
     }
 
     /** Restores all links: none is cut, clogged or slow any more. */

@@ -15,6 +15,7 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,39 @@ class ApplicationTest {
         assertThatThrownBy(() -> SimulatedCluster.start(1, 3, ON_DISK.with("quorum.x", 1)))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("quorum.x");
+    }
+
+    @Test
+    void zones_inAnyOrder_giveTheSameRun() {
+        TreeMap<String, Integer> zones = new TreeMap<>(Map.of("eu", 1, "us", 2));
+        SimulatedCluster cluster = SimulatedCluster.start(1, zones.descendingMap(), ON_DISK);
+
+        assertThat(cluster.ids("us")).containsExactly("b", "c");
+        assertThat(cluster.traceHash())
+                .isEqualTo(SimulatedCluster.start(1, zones, ON_DISK).traceHash());
+        assertThatThrownBy(() -> cluster.isolateZone("asia")).hasMessage("no zone 'asia'; known zones: [eu, us]");
+        assertThatThrownBy(() -> cluster.distance("eu", "us", Duration.ofSeconds(-1)))
+                .hasMessageContaining("roundTrip = PT-1S");
+        assertThatThrownBy(cluster::join).hasMessageContaining("join(zone)");
+        assertThatThrownBy(() -> SimulatedCluster.start(1, Map.of("eu", 0), ON_DISK))
+                .hasMessage("nodes in zone eu = 0; allowed: 1 to 26");
+    }
+
+    @Test
+    void distance_isARoundTrip_alsoAfterHealing_andForANodeThatJoins() {
+        SimulatedCluster cluster = SimulatedCluster.start(1, Map.of("eu", 1, "us", 1), ON_DISK);
+        cluster.distance("eu", "us", Duration.ofMillis(80));
+        Store<String> notes = notes(cluster.open(cluster.join("us")));
+        cluster.heal();
+        assertThat(cluster.settle()).isTrue();
+
+        Duration before = cluster.now();
+        notes.get("k", Option.r(3));
+        assertThat(cluster.now().minus(before).toMillis()).isBetween(80L, 90L);
+
+        cluster.isolateZone("eu");
+        assertThat(notes.get("k").answered()).containsExactlyInAnyOrder("b", "c");
+        assertThatThrownBy(() -> notes.get("k", Option.r(3))).isInstanceOf(DynamoException.class);
     }
 
     @Test

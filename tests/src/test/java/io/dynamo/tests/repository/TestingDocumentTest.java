@@ -15,7 +15,7 @@ class TestingDocumentTest {
     void snippets_inTheirOrder_compileAndPass(@TempDir Path directory) throws Exception {
         String document = Files.readString(Path.of("..", "docs", "testing.md"));
         Map<String, String> snippets = Snippets.of(document);
-        assertThat(snippets).containsOnlyKeys("application", "start", "cut", "refusal", "crash", "time");
+        assertThat(snippets).containsOnlyKeys("application", "start", "cut", "refusal", "crash", "time", "regions");
 
         new Snippets(directory, document).run("Testing", String.join("\n", snippets.values()));
     }

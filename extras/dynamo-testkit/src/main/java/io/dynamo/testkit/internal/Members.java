@@ -78,7 +78,7 @@ public final class Members {
     public void move(String id) {
         SimulatedMachine machine = cluster.machine(id);
         Address other = new Address("virtual", machine.port() + SimulatedSettings.PORTS);
-        machine.member = new NodeSettings.Member(id, other, 1, "");
+        machine.member = new NodeSettings.Member(id, other, 1, machine.member.zone());
     }
 
     /** Returns the seeds of a node that starts now: all nodes at their current addresses, or none if it is alone. */

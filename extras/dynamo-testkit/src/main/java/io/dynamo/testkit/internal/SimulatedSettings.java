@@ -35,11 +35,24 @@ public final class SimulatedSettings {
     private SimulatedSettings() {}
 
     public static List<NodeSettings.Member> members(int nodes) {
+        return members(Map.of("", nodes));
+    }
+
+    /** Returns the nodes of all zones, in the order of the zones' names. */
+    static List<NodeSettings.Member> members(Map<String, Integer> nodesByZone) {
         List<NodeSettings.Member> members = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
-            members.add(new NodeSettings.Member(idOf(i + 1), new Address("virtual", i + 1), 1, ""));
-        }
+        new TreeMap<>(nodesByZone).forEach((zone, nodes) -> {
+            FaultRanges.check(zone.isEmpty() ? "nodes" : "nodes in zone " + zone, nodes, 1, 26);
+            for (int i = 0; i < nodes; i++) {
+                members.add(member(members.size() + 1, zone));
+            }
+        });
         return members;
+    }
+
+    static NodeSettings.Member member(int port, String zone) {
+        FaultRanges.check("length of zone " + zone, zone.length(), 0, 64);
+        return new NodeSettings.Member(idOf(port), new Address("virtual", port), 1, zone);
     }
 
     /** Returns the id of the node with a port. */

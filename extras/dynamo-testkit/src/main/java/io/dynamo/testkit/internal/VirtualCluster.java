@@ -66,12 +66,21 @@ public final class VirtualCluster {
     /** With {@code isFoundedBySeeds}, the nodes start on empty disks and take some seconds to found their cluster. */
     public VirtualCluster(
             long seed, SimulationProfile profile, @Nullable DynamoConfig config, boolean isFoundedBySeeds) {
+        this(seed, profile, Map.of("", profile.shape().nodes()), config, isFoundedBySeeds);
+    }
+
+    /** Puts the profile's nodes into zones. */
+    public VirtualCluster(
+            long seed,
+            SimulationProfile profile,
+            Map<String, Integer> nodesByZone,
+            @Nullable DynamoConfig config,
+            boolean isFoundedBySeeds) {
         this.profile = profile;
         this.config = config;
         this.scheduler = new VirtualScheduler(seed);
         this.network = new VirtualNetwork(scheduler, profile.network());
-        List<NodeSettings.Member> members =
-                SimulatedSettings.members(profile.shape().nodes());
+        List<NodeSettings.Member> members = SimulatedSettings.members(nodesByZone);
         SeededRandom random = scheduler.random("clocks");
         long skewMillis = profile.clocks().skewMax().toMillis();
         long driftPpm = profile.clocks().driftPpmMax();
@@ -92,9 +101,14 @@ public final class VirtualCluster {
     }
 
     public static VirtualCluster start(long seed, int nodes, DynamoConfig config) {
+        return start(seed, Map.of("", nodes), config);
+    }
+
+    public static VirtualCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
+        int nodes = SimulatedSettings.members(nodesByZone).size();
         SimulationProfile calm = SimulationProfile.calm().with(new SimulationProfile.Shape(nodes, 1, 1, 1, 4, true, 0));
-        VirtualCluster cluster =
-                new VirtualCluster(seed, calm, withEngine(Objects.requireNonNull(config, "config")), false);
+        VirtualCluster cluster = new VirtualCluster(
+                seed, calm, nodesByZone, withEngine(Objects.requireNonNull(config, "config")), false);
         if (!cluster.settle()) {
             throw new IllegalStateException("the nodes are not ready after " + SETTLE_LIMIT + " of virtual time");
         }
@@ -117,6 +131,7 @@ public final class VirtualCluster {
 
     /** Returns the settings of a node that is about to start, and erases its data if it has no disk. */
     private NodeSettings prepareStart(SimulatedMachine machine) {
+        network.place(machine.port(), machine.member.zone());
         NodeSettings own;
         if (config == null) {
             own = SimulatedSettings.of(machine.member, profile);
@@ -154,6 +169,38 @@ public final class VirtualCluster {
         return ids;
     }
 
+    public List<String> ids(String zone) {
+        checkZone(zone);
+        return ids().stream()
+                .filter(id -> machine(id).member.zone().equals(zone))
+                .toList();
+    }
+
+    public List<String> zones() {
+        return machines.values().stream()
+                .map(machine -> machine.member.zone())
+                .distinct()
+                .toList();
+    }
+
+    private void checkZone(String zone) {
+        if (!zones().contains(zone)) {
+            throw new IllegalArgumentException("no zone '" + zone + "'; known zones: " + zones());
+        }
+    }
+
+    public void distance(String zone, String other, Duration roundTrip) {
+        checkZone(zone);
+        checkZone(other);
+        FaultRanges.checkOrder("roundTrip", roundTrip, "a minute", Duration.ofMinutes(1));
+        network.distance(zone, other, roundTrip.toNanos());
+    }
+
+    public void isolateZone(String zone) {
+        checkZone(zone);
+        network.isolateZone(zone);
+    }
+
     /** Returns the joins, departures, and the owners that follow from them. */
     public Members members() {
         return memberChanges;
@@ -174,8 +221,14 @@ public final class VirtualCluster {
     }
 
     public String join() {
-        int number = machines.size();
-        NodeSettings.Member member = SimulatedSettings.members(number + 1).get(number);
+        if (!zones().contains("")) {
+            throw new IllegalStateException("the nodes are in the zones " + zones() + ": use join(zone)");
+        }
+        return join("");
+    }
+
+    public String join(String zone) {
+        NodeSettings.Member member = SimulatedSettings.member(machines.size() + 1, zone);
         VirtualDisk disk = new VirtualDisk(scheduler, member.id(), profile.disk());
         SimulatedMachine machine = new SimulatedMachine(member, disk, new VirtualClock(0, 0));
         machines.put(member.id(), machine);

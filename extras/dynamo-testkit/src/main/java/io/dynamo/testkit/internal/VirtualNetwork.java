@@ -4,7 +4,9 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,10 @@ public final class VirtualNetwork {
     private final Map<Long, Long> clogged = new TreeMap<>();
     private final Map<Integer, Integer> slowness = new TreeMap<>();
     private final Map<Long, Long> lastArrival = new TreeMap<>();
+    private final Map<Integer, String> zones = new TreeMap<>();
+    // The time that a frame travels from one zone to another.
+    private final Map<String, Map<String, Long>> travelNanos = new TreeMap<>();
+    private final Set<String> isolatedZones = new TreeSet<>();
     private boolean isTraced = true;
     private long latestArrivalNanos;
     private SimulationProfile.Network profile;
@@ -94,14 +100,37 @@ public final class VirtualNetwork {
         slowness.put(port, factor);
     }
 
-    /** Ends all faults of links. */
+    void place(int port, String zone) {
+        zones.put(port, zone);
+    }
+
+    public String zone(int port) {
+        return zones.getOrDefault(port, "");
+    }
+
+    void distance(String zone, String other, long roundTripNanos) {
+        travelNanos.computeIfAbsent(zone, from -> new TreeMap<>()).put(other, roundTripNanos / 2);
+        travelNanos.computeIfAbsent(other, from -> new TreeMap<>()).put(zone, roundTripNanos / 2);
+    }
+
+    void isolateZone(String zone) {
+        isolatedZones.add(zone);
+    }
+
+    /** Ends all faults of links. Distances stay. */
     public void heal() {
+        isolatedZones.clear();
         cuts.clear();
         clogged.clear();
         slowness.clear();
     }
 
     public boolean isCut(int fromPort, int toPort) {
+        for (String zone : isolatedZones) {
+            if (zone.equals(zone(fromPort)) != zone.equals(zone(toPort))) {
+                return true;
+            }
+        }
         return !cuts.isEmpty() && cuts.containsKey(link(fromPort, toPort));
     }
 
@@ -138,6 +167,8 @@ public final class VirtualNetwork {
             delay *= 1 + random.below(SLOW_FACTOR);
         }
         delay *= Math.max(slowness.getOrDefault(from, 1), slowness.getOrDefault(to, 1));
+        Map<String, Long> travel = travelNanos.get(zone(from));
+        delay += travel == null ? 0 : travel.getOrDefault(zone(to), 0L);
         long arrival = Math.max(scheduler.nowNanos() + delay, clogged.getOrDefault(link(from, to), 0L));
         if (profile.inOrder()) {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link(from, to), 0L));
