@@ -4,7 +4,9 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Document.Dot;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the last dot of each document of one store, and decides when they are settled (ADR 0045). Thread: any. */
@@ -15,7 +17,14 @@ final class DocumentWriter {
     // How far a complete read is behind the clock with the default settings.
     private static final long LAG_MILLIS = 130_000;
 
+    // Updates stop waiting for complete reads that take longer than this (ADR 0058).
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int SETTLINGS_MAX = 1 << 13;
+
     private final Stores stores;
+    // The complete reads that no update has waited for, oldest first.
+    private final Map<String, CompletableFuture<UnaryOperator<Document>>> settlings = new LinkedHashMap<>();
+    volatile boolean areReadsSlow;
     // In least-recently-used order. After a key is evicted, its next update needs a new actor.
     private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
     private volatile long completeMillis;
@@ -43,6 +52,22 @@ final class DocumentWriter {
         return Math.max(stores.millis(), floorMillis + ABOVE_FLOOR_MILLIS);
     }
 
+    synchronized void settleLater(String key, CompletableFuture<UnaryOperator<Document>> settling) {
+        settlings.put(key, settling);
+        if (settlings.size() > SETTLINGS_MAX) {
+            settlings.remove(settlings.keySet().iterator().next());
+        }
+    }
+
+    /** Takes the result of a key's complete read: one that changes nothing while it runs, and null if there is no read. */
+    synchronized @Nullable UnaryOperator<Document> takeSettling(String key) {
+        var settling = settlings.get(key);
+        if (settling != null && settling.isDone()) {
+            settlings.remove(key);
+        }
+        return settling == null ? null : settling.getNow(UnaryOperator.identity());
+    }
+
     boolean shouldSettle(Document document, long floorMillis) {
         boolean isPaused = stores.runtime.nanoTime() - pausedUntilNanos < 0;
         return document.needsSettling(isPaused ? completeMillis : nowMillis(floorMillis) - LAG_MILLIS);
@@ -52,7 +77,9 @@ final class DocumentWriter {
      * Records the time up to which a read was complete; 0 if it failed. For the next second, only documents that need
      * settling at that time get another complete read.
      */
-    void readUpTo(long beforeMillis) {
+    void readUpTo(long beforeMillis, long startNanos) {
+        // A read that fails at once says nothing about distance.
+        areReadsSlow = stores.runtime.nanoTime() - startNanos > SLOW_NANOS || areReadsSlow && beforeMillis == 0;
         completeMillis = beforeMillis;
         pausedUntilNanos = stores.runtime.nanoTime() + PAUSE_NANOS;
     }

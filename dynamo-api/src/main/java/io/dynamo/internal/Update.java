@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads a key, changes its merged value, and writes it, so that the change counts once; see the package. */
 final class Update<V> extends QueuedOperation<Optional<V>> {
     private static final int TRIES_MAX = 3;
+    /** With more entries, an update waits even for a slow complete read: earlier ones have not settled the document. */
+    private static final int UNSETTLED_MAX = 128;
+
     private static final long PAUSE_NANOS_FIRST = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -82,7 +85,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
 
     /**
      * Rereads a document from all members if it needs settling. If that read fails, the update continues without
-     * settling.
+     * settling. If such reads are slow, it continues at once, and a later update uses the result.
      */
     private Step<Optional<V>> found(Siblings siblings) {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, siblings);
@@ -91,14 +94,33 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         if (history.isEmpty() || !typed.documents.shouldSettle(history.get(), siblings.floorMillis())) {
             return apply(siblings, read, value, history);
         }
-        return new Step.Await<>(bytes.getComplete(key, timeForRequest() / 4), this::settle, failure -> {
-            typed.documents.readUpTo(0);
-            return apply(siblings, read, value, history);
-        });
+        UnaryOperator<Document> settling = typed.documents.takeSettling(key);
+        if (settling != null) {
+            return apply(siblings, read, withDocument(value, settling), history.map(settling));
+        }
+
+        long askedNanos = stores.runtime.nanoTime();
+        // Up to two round trips, which leaves time for the one of the write.
+        var complete = bytes.getComplete(key, timeForRequest() / 8 * 5)
+                .whenComplete((all, failure) ->
+                        typed.documents.readUpTo(failure == null ? all.beforeMillis() : 0, askedNanos));
+        if (!typed.documents.areReadsSlow || history.get().unsettled() > UNSETTLED_MAX) {
+            return new Step.Await<>(complete, this::settle, failure -> apply(siblings, read, value, history));
+        }
+        typed.documents.settleLater(
+                key,
+                complete.thenApplyAsync(this::settling, stores.runtime.callbacks())
+                        .exceptionally(failure -> UnaryOperator.identity()));
+        return apply(siblings, read, value, history);
+    }
+
+    private UnaryOperator<Document> settling(CompleteRead complete) {
+        return history(complete.siblings(), new TypedReadResult<>(typed, key, complete.siblings()).value())
+                .map(document -> document.settleLater(complete.beforeMillis()))
+                .orElse(UnaryOperator.identity());
     }
 
     private Step<Optional<V>> settle(CompleteRead complete) {
-        typed.documents.readUpTo(complete.beforeMillis());
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, complete.siblings());
         Optional<V> settled = withDocument(read.value(), document -> document.settle(complete.beforeMillis()));
         return apply(

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -279,6 +280,19 @@ public final class Document implements DocumentValue<Document> {
      */
     public Document settle(long beforeMillis) {
         return new Document(stored.settled(beforeMillis), last, new Preview());
+    }
+
+    /**
+     * Returns a function that {@linkplain #settle settles} a later state of this document. It leaves a state unchanged
+     * that lacks a change of this one. It holds no values. For implementations of {@link io.dynamo.api.Store}.
+     */
+    public UnaryOperator<Document> settleLater(long beforeMillis) {
+        long settledMillis = stored.settledMillis;
+        List<Dot> dots = List.copyOf(stored.context.values());
+        return later ->
+                later.stored.settledMillis >= settledMillis && dots.stream().allMatch(later.stored::hasSeen)
+                        ? later.settle(beforeMillis)
+                        : later;
     }
 
     @Override

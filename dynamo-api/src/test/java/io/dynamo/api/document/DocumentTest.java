@@ -28,6 +28,19 @@ final class DocumentTest {
     }
 
     @Test
+    void settleLater_settlesOnlyAStateThatHasEveryChange() {
+        Document one = write(Document.EMPTY.add("/n", 1));
+        Document complete = merge(one, write(Document.EMPTY.add("/n", 2)));
+        long before = now + 1;
+        Document later = complete.settleLater(before).apply(write(complete.add("/n", 4)));
+
+        assertThat(later.unsettled()).isOne();
+        assertThat(later.sum("/n")).isEqualTo(7);
+        assertThat(complete.settleLater(before).apply(one)).isSameAs(one);
+        assertThat(complete.settle(before).settleLater(before + 1).apply(one)).isSameAs(one);
+    }
+
+    @Test
     void concurrentChanges_ofDifferentPaths_allSurvive() {
         Document both =
                 write(Document.EMPTY.set("/name", "1").set("/badges/a", "1").add("/coins", 5));

@@ -122,7 +122,7 @@ public final class BackgroundThrottle {
     public BackgroundThrottle(
             NodeRuntime runtime, NodeStats stats, long latencyMaxNanos, Supplier<RoutingTable> routing) {
         this.runtime = runtime;
-        this.latencyHistogram = stats.latencyHistogram();
+        this.latencyHistogram = stats.loadHistogram();
         this.latencyMaxNanos = latencyMaxNanos;
         this.routing = routing;
         long now = runtime.nanoTime();

@@ -7,10 +7,10 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -142,19 +142,21 @@ final class PartitionRecovery {
         compareNext();
     }
 
-    /** Compares one partition at a time, with all its remaining owners at once. */
+    /** Compares one partition at a time, or several if members are distant, with all remaining owners at once. */
     private void compareNext() {
         if (isStarting) {
             return;
         }
         isStarting = true;
         while (running == 0 && !round.isEmpty() && !isClosed) {
-            int partition = round.remove();
-            Peer source = source(partition);
-            if (source == null) {
-                compare(partition);
-            } else {
-                copy(partition, source);
+            int count = Math.min(round.size(), routing().windowFactor());
+            for (int partition : Stream.generate(round::remove).limit(count).toList()) {
+                Peer source = source(partition);
+                if (source == null) {
+                    compare(partition);
+                } else {
+                    copy(partition, source);
+                }
             }
         }
         isStarting = false;
@@ -164,7 +166,7 @@ final class PartitionRecovery {
     }
 
     /**
-     * Returns the owner from which a partition is to be copied in ranges; null if there is none now. It is ahead of this
+     * Returns the nearest owner from which a partition is to be copied in ranges; null if there is none now. It is ahead of this
      * node in the preference list, so no two owners wait for each other.
      */
     @Nullable
@@ -175,7 +177,7 @@ final class PartitionRecovery {
         return Stream.of(routing().preferenceList(partition))
                 .takeWhile(peer -> !peer.isSelf())
                 .filter(peer -> peer.isLinked() && others(partition).contains(peer))
-                .findFirst()
+                .min(Comparator.comparingLong(Peer::distanceNanos))
                 .orElse(null);
     }
 
@@ -286,7 +288,7 @@ final class PartitionRecovery {
             return;
         }
         Unconfirmed attempts = unconfirmed(partition, peer);
-        if (attempts.last == null && !Objects.equals(round.peekFirst(), partition)) {
+        if (attempts.last == null && !round.contains(partition)) {
             round.addFirst(partition);
         }
         attempts.last = result;

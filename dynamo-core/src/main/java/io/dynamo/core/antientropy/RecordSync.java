@@ -94,7 +94,10 @@ final class RecordSync {
     }
 
     private boolean isRoom() {
-        return pending < antiEntropy.services.settings().antiEntropy().objectsMax() && !requests.hasEnded();
+        return pending
+                        < antiEntropy.services.settings().antiEntropy().objectsMax()
+                                * antiEntropy.services.routing().windowFactor()
+                && !requests.hasEnded();
     }
 
     /** Compares one record. The memory for its copies is reserved until the end. */

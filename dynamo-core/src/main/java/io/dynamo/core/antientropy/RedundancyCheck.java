@@ -30,6 +30,9 @@ public final class RedundancyCheck {
     private final BitSet open = new BitSet();
     // The number of losses that the running check covers; 0 if none is running.
     private int losses;
+    // The unanswered requests, and the partition at which the check continues after them.
+    private int asked;
+    private int next;
     private boolean isClosed;
 
     public RedundancyCheck(LaneServices services) {
@@ -67,7 +70,13 @@ public final class RedundancyCheck {
         } else if (partition < 0) {
             services.lane().schedule(ROUND_NANOS, () -> askFrom(0));
         } else if (haveAllCaughtUp()) {
-            ask(partition);
+            for (int one = partition;
+                    one >= 0 && asked < services.routing().windowFactor();
+                    one = open.nextSetBit(next)) {
+                asked++;
+                next = one + 1;
+                ask(one);
+            }
         } else {
             services.lane().schedule(WAIT_NANOS, () -> askFrom(partition));
         }
@@ -96,14 +105,15 @@ public final class RedundancyCheck {
     private void answered(int partition, Message.@Nullable Response response) {
         if (response == null) {
             // The exchanges may still be running.
-            askFrom(partition);
-        } else {
-            ended(partition, response instanceof CompareOwnersResponse compared && compared.isComplete());
+            next = Math.min(next, partition);
         }
+        ended(partition, response instanceof CompareOwnersResponse compared && compared.isComplete());
     }
 
     private void ended(int partition, boolean isComplete) {
         open.set(partition, !isComplete);
-        askFrom(partition + 1);
+        if (--asked == 0) {
+            askFrom(next);
+        }
     }
 }

@@ -41,6 +41,11 @@ abstract class CoordinatedRequest extends PendingRequest {
         }
     }
 
+    /** Adds a quarter to a distance, for jitter and the work of the replica. */
+    static long withMargin(long distanceNanos) {
+        return distanceNanos + distanceNanos / 4;
+    }
+
     /** Records a successful read and its sibling count. */
     final void read(StoredKey key, int versions) {
         long nanos = elapsedNanos();
@@ -53,6 +58,11 @@ abstract class CoordinatedRequest extends PendingRequest {
         long nanos = elapsedNanos();
         coordinator.stats().written(key.store(), nanos);
         quorumReached(nanos);
+    }
+
+    /** Reports the latency of a successful request to the background throttle, which must not take distance for load. */
+    final void recordLoad(long distanceNanos) {
+        coordinator.stats().loadHistogram().add(Math.max(1, elapsedNanos() - withMargin(distanceNanos)));
     }
 
     private void quorumReached(long nanos) {

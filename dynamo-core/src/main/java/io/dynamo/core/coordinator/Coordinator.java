@@ -450,17 +450,8 @@ public final class Coordinator {
         return false;
     }
 
-    /**
-     * Returns the delay after which a read of r replicas asks one more: the longest time that any member normally needs
-     * to answer, within the configured limits.
-     */
-    long hedgeNanos(int r) {
-        long overdue = 0;
-        if (r > 1) {
-            for (Peer peer : routing().members()) {
-                overdue = Math.max(overdue, peer.isSelf() ? 0 : peer.overdueNanos());
-            }
-        }
+    /** Returns the delay after which a read asks one more replica, within the configured limits. */
+    long hedgeNanos(long overdue) {
         return Math.min(
                 settings.hedgeMax().toNanos(), Math.max(settings.hedgeMin().toNanos(), overdue));
     }

@@ -22,6 +22,7 @@ import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ForwardRequest extends CoordinatedRequest {
 
-    /** Each send waits for the timeout divided by this. Each coordinator is sent the write at most twice. */
+    /** Each send waits at least the timeout divided by this. Each coordinator is sent the write at most twice. */
     private static final int TRIES = 8;
 
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -167,7 +168,7 @@ final class ForwardRequest extends CoordinatedRequest {
                         new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
             sendsToThis++;
-            wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + retryNanos);
+            wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + waitNanos());
             requests.wakeBy(wakeNanos);
         } else if (isLinked) {
             // The frame may have arrived although the transport reports a failure: the connection broke too late.
@@ -177,6 +178,23 @@ final class ForwardRequest extends CoordinatedRequest {
             recorder.forwarded(peer.id(), elapsedNanos(), sent);
         }
         return sent;
+    }
+
+    private long waitNanos() {
+        return Math.max(retryNanos, withMargin(distanceNanos(coordinators[place])));
+    }
+
+    /** Estimates the round trips of the write: to its coordinator, and from there to the last owner of its quorum. */
+    private long distanceNanos(Peer to) {
+        PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
+        long[] distances = new long[list.owners()];
+        Arrays.setAll(
+                distances,
+                rank -> list.peers()[rank].isUp()
+                        ? list.peers()[rank].distanceNanos()
+                        : coordinator.routing().distanceNanos());
+        Arrays.sort(distances);
+        return to.distanceNanos() + distances[list.within(Math.max(plan.w(), Math.max(plan.pw(), plan.durable()))) - 1];
     }
 
     private Attempt attempt() {
@@ -275,6 +293,7 @@ final class ForwardRequest extends CoordinatedRequest {
         }
         if (!isCoordinatedHere()) {
             written(key);
+            recordLoad(distanceNanos(from));
         }
         finish();
         result.complete(
@@ -345,7 +364,7 @@ final class ForwardRequest extends CoordinatedRequest {
             tried.add(new ReplicaAnswer(
                     coordinators[place].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
             end(unconfirmed("", Outcome.UNKNOWN));
-        } else if (sendsToThis >= 2 && !isLast() || !send()) {
+        } else if (sendsToThis * waitNanos() >= 2 * retryNanos && !isLast() || !send()) {
             next("");
         }
     }

@@ -11,6 +11,7 @@ import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -43,17 +44,22 @@ final class PageRequest extends QuorumRequest {
                 store,
                 coordinator.quorum(Quorum.Kind.SCAN, store, request.partition(), plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                HEDGE_NANOS,
                 null);
         this.request = request;
         this.plan = plan;
         this.result = result;
     }
 
-    /** Asks owners only. Keys that only fallbacks store are listed after their hints were handed off. */
+    /** Asks owners only, nearest first. Keys that only fallbacks store are listed after their hints were handed off. */
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
-        return ReplicaPlan.owners(list);
+        return ReplicaPlan.owners(list)
+                .sorted(Comparator.comparingLong(peer -> peer.isUp() ? peer.distanceNanos() : Long.MAX_VALUE));
+    }
+
+    @Override
+    long hedgeNanos() {
+        return HEDGE_NANOS + awaitedDistanceNanos();
     }
 
     @Override

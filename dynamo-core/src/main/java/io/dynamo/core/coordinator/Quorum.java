@@ -10,7 +10,9 @@ import io.dynamo.core.peer.RoutingTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +166,15 @@ final class Quorum {
             }
         }
         return false;
+    }
+
+    /** Returns the longest of a time among some of the replicas that were asked; 0 if there is none. */
+    long longest(Predicate<ReplicaCall> among, ToLongFunction<Peer> nanos) {
+        long longest = 0;
+        for (ReplicaCall call : calls) {
+            longest = Math.max(longest, among.test(call) ? nanos.applyAsLong(call.peer) : 0);
+        }
+        return longest;
     }
 
     boolean awaitsHealthyReplica() {

@@ -28,7 +28,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
      * The delay before retrying a replica that has a different cluster state, so that both can learn the latest one.
      */
     private static final long OTHER_STATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** How long late answers are awaited after the result. */
+    /** The longest wait for late answers: each waiting request holds its record in memory. */
+    private static final long STRAGGLER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long late answers of nearby replicas are awaited after the result. */
     private static final long STRAGGLER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Waits for late answers end at multiples of this, so that many requests share one timer. */
     private static final long STRAGGLERS_END_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -36,7 +38,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
     final Quorum quorum;
     final List<ReplicaCall> calls;
     final long resendNanos;
-    private final long hedgeNanos;
     private final Peer[] replicaPlan;
     private final int targetCount;
     private int next;
@@ -46,19 +47,18 @@ abstract class QuorumRequest extends CoordinatedRequest {
     private boolean isAnswered;
     private boolean isFinished;
 
-    /** Plans the request; {@code hedgeNanos} is the delay after which one more replica is asked. */
     QuorumRequest(
             Coordinator coordinator,
             StorePolicy store,
             Quorum quorum,
             long timeoutNanos,
-            long hedgeNanos,
             @Nullable TraceRecorder recorder) {
         super(coordinator, store, timeoutNanos, recorder);
         this.quorum = quorum;
         this.calls = quorum.calls();
-        this.hedgeNanos = hedgeNanos;
-        this.resendNanos = timeoutNanos / RESENDS;
+        this.resendNanos = Math.max(
+                timeoutNanos / RESENDS,
+                Math.min(timeoutNanos / 2, withMargin(coordinator.routing().distanceNanos())));
         PreferenceList list = quorum.firstList();
         ReplicaPlan ordered = replicaPlan(list);
         this.replicaPlan = ordered.peers();
@@ -82,6 +82,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     /** Fails the result: the quorum cannot be reached, or the request timed out. */
     abstract void fail();
+
+    /** Returns the delay after which one more replica is asked. */
+    abstract long hedgeNanos();
 
     /** Runs once, when no more answers are awaited. */
     void finished() {}
@@ -172,7 +175,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
         if (retryNanos() > 0 && nowNanos - lastAskNanos >= retryNanos()) {
             askAgain(nowNanos);
         }
-        if (nowNanos - lastAskNanos >= hedgeNanos && next < targetCount) {
+        if (nowNanos - lastAskNanos >= hedgeNanos() && next < targetCount) {
             because("hedge");
             askNext();
         }
@@ -218,6 +221,10 @@ abstract class QuorumRequest extends CoordinatedRequest {
 
     final int targetCount() {
         return targetCount;
+    }
+
+    final long awaitedDistanceNanos() {
+        return quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos);
     }
 
     private void giveUp() {
@@ -399,8 +406,11 @@ abstract class QuorumRequest extends CoordinatedRequest {
         long now = coordinator.runtime().nanoTime();
         long wake = deadlineNanos;
         if (isAnswered) {
-            long late = now + STRAGGLER_NANOS + STRAGGLERS_END_NANOS;
-            wake = Math.min(wake, late - Math.floorMod(late, STRAGGLERS_END_NANOS));
+            // This may outlast a short timeout: a distant owner that is not heard would be sent every write twice.
+            long trips = 2 * quorum.longest(ReplicaCall::isOpen, Peer::longestTripNanos);
+            long wait = Math.max(trips, awaitedDistanceNanos() > 0 ? resendNanos : 0);
+            long late = now + Math.min(STRAGGLER_NANOS_MAX, Math.max(STRAGGLER_NANOS, wait)) + STRAGGLERS_END_NANOS;
+            wake = late - Math.floorMod(late, STRAGGLERS_END_NANOS);
         } else {
             if (startNanos + maxWaitNanos() > now) {
                 wake = Math.min(wake, startNanos + maxWaitNanos());
@@ -410,7 +420,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             }
             if (next < targetCount) {
                 wake = Math.min(
-                        wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos, deadlineNanos - startNanos)));
+                        wake, Math.max(now + 1, lastAskNanos + Math.min(hedgeNanos(), deadlineNanos - startNanos)));
             }
             for (ReplicaCall call : calls) {
                 if (call.isOpen() && !(call.peer.isSelf() && call.isOverdue)) {

@@ -54,7 +54,6 @@ final class ReadRequest extends QuorumRequest {
                 store,
                 coordinator.quorum(Quorum.Kind.READ, store, key.partition(), plan.r(), plan.pr()),
                 plan.timeoutNanos(),
-                coordinator.hedgeNanos(plan.r()),
                 repeated != null ? null : TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.result = result;
@@ -87,6 +86,12 @@ final class ReadRequest extends QuorumRequest {
             int byRole = Integer.compare(role(one), role(other));
             return byRole != 0 ? byRole : Long.compare(one.cost(), other.cost());
         });
+    }
+
+    @Override
+    long hedgeNanos() {
+        long distance = awaitedDistanceNanos();
+        return distance + coordinator.hedgeNanos(quorum.longest(ReplicaCall::isOpen, Peer::overdueNanos) - distance);
     }
 
     private int role(Peer peer) {
@@ -177,10 +182,8 @@ final class ReadRequest extends QuorumRequest {
     void succeed() {
         if (repeated == null) {
             read(key, merged.versions().size());
-        } else {
-            // No caller asked for this read, but the background throttle uses its latency too.
-            coordinator.stats().latencyHistogram().add(elapsedNanos());
         }
+        recordLoad(quorum.longest(ReplicaCall::isOk, Peer::distanceNanos));
         boolean isGivenUp = session.isSatisfiedBy(merged) && !session.isKeptBy(merged);
         result.complete(new CoordinatedRead(merged, quorum.answered(), isConverged(), trace(), isGivenUp));
     }
@@ -210,7 +213,7 @@ final class ReadRequest extends QuorumRequest {
     }
 
     /**
-     * Read repair, up to 50 ms after the result: sends the merged record to the owners that answered with older data.
+     * Read repair, after the wait for late answers: sends the merged record to the owners that answered with older data.
      * Fallbacks are left alone: they would have to hand off data that was only read (traps T21).
      */
     @Override

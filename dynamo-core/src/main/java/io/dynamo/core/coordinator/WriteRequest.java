@@ -83,7 +83,6 @@ final class WriteRequest extends QuorumRequest {
                 coordinator.quorum(
                         Quorum.Kind.WRITE, store, key.partition(), Math.max(plan.w(), plan.durable()), plan.pw()),
                 plan.timeoutNanos(),
-                NO_HEDGE_NANOS,
                 TraceRecorder.of(coordinator, key, plan.trace()));
         this.key = key;
         this.command = command;
@@ -95,6 +94,11 @@ final class WriteRequest extends QuorumRequest {
     @Override
     ReplicaPlan replicaPlan(PreferenceList list) {
         return ReplicaPlan.of(list).withSelf();
+    }
+
+    @Override
+    long hedgeNanos() {
+        return NO_HEDGE_NANOS;
     }
 
     /** Returns whether enough replicas are linked. If not, the write fails before anything is minted. */
@@ -330,7 +334,7 @@ final class WriteRequest extends QuorumRequest {
     long maxWaitNanos() {
         for (ReplicaCall call : calls) {
             if (!call.isOwner) {
-                return (deadlineNanos - startNanos) / OWNERS_FIRST;
+                return (deadlineNanos - startNanos) / OWNERS_FIRST + awaitedDistanceNanos();
             }
         }
         return 0;
@@ -366,6 +370,7 @@ final class WriteRequest extends QuorumRequest {
             throw new IllegalStateException("a write cannot be acknowledged before it is minted");
         }
         written(key);
+        recordLoad(quorum.longest(ReplicaCall::isOk, Peer::distanceNanos));
         result.complete(new CoordinatedWrite(
                 minted, timestamp(), coordinator.self().id(), quorum.answers(elapsedNanos()), trace()));
     }

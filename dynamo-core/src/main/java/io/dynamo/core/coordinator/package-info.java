@@ -12,7 +12,7 @@
  *     +-> ASKING: a replica fails or is slow: ask the next one of the preference list
  *     +-> ASKING: the owners changed meanwhile: a quorum of the new owners is needed, too
  *
- *   FINISHED follows up to 50 ms after the answer: a get repairs stale replicas, a put records missed writes.
+ *   FINISHED follows the wait for late answers: a get repairs stale replicas, a put records missed writes.
  *
  * ForwardRequest: put on a node that is not an owner of the key
  *

@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -41,6 +43,9 @@ final class ClusterPage {
     private final int first;
     private final int last;
     private long bytes;
+    private boolean isFirstPart = true;
+    // The first pages of the next partitions, if members are distant.
+    private final Map<Integer, CompletableFuture<PartitionPage>> ahead = new TreeMap<>();
 
     ClusterPage(NodeCore node, String store, byte[] prefix, Detail detail, ReadPlan plan) {
         this.node = node;
@@ -74,11 +79,27 @@ final class ClusterPage {
     }
 
     private CompletableFuture<ClusterPage> gather(int partition, byte[] after) {
-        return node.scan(new ScanRequest(store, partition, prefix, after, detail), plan)
+        return Objects.requireNonNullElseGet(ahead.remove(partition), () -> scan(partition, after))
                 .thenComposeAsync(part -> add(partition, part), node.runtime().answers());
     }
 
+    private CompletableFuture<PartitionPage> scan(int partition, byte[] after) {
+        return node.scan(new ScanRequest(store, partition, prefix, after, detail), plan);
+    }
+
+    /** Asks for the next partitions at once: as many as the page has room for, if they are like this one. */
+    private void readAhead(int partition, int partEntries, long partBytes) {
+        long room = Math.min(
+                (LocalPage.RECORDS_MAX - entries.size()) / (partEntries + 1),
+                (LocalPage.BYTES_MAX - bytes) / (partBytes + 1));
+        long end = Math.min(last, partition + Math.min(room, node.routing().windowFactor() - 1));
+        for (int following = partition + 1; following <= end; following++) {
+            ahead.put(following, scan(following, NONE));
+        }
+    }
+
     private CompletableFuture<ClusterPage> add(int partition, PartitionPage part) {
+        long bytesBefore = bytes;
         for (PartitionPage.Entry entry : part.entries()) {
             entries.add(entry);
             bytes += entry.key().length + entry.read().set().encodedBytes();
@@ -87,7 +108,12 @@ final class ClusterPage {
         byte[] after = Objects.requireNonNullElse(part.after(), NONE);
         if (following <= last) {
             boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
-            if (first < last && hasRoom && node.runtime().nanoTime() - endNanos < 0) {
+            boolean hasTime = node.runtime().nanoTime() - endNanos < 0;
+            if (ahead.isEmpty() && following > partition && (hasTime || isFirstPart)) {
+                readAhead(partition, part.entries().size(), bytes - bytesBefore);
+            }
+            isFirstPart = false;
+            if (first < last && hasRoom && (hasTime || ahead.containsKey(following))) {
                 return gather(following, after);
             }
             next = ByteBuffer.allocate(Integer.BYTES + after.length)

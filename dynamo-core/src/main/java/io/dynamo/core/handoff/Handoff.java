@@ -229,7 +229,7 @@ public final class Handoff {
         if (!isIdle && roundPlacement != routing().digest()) {
             abandonRound();
         }
-        while (!isClosed && !isPaused && open.size() < WINDOW) {
+        while (!isClosed && !isPaused && open.size() < WINDOW * routing().windowFactor()) {
             Delivery next = page.peek();
             if (next == null) {
                 if (isIdle || !readPage()) {

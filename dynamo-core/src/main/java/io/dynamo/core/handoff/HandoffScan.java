@@ -103,7 +103,7 @@ public final class HandoffScan {
                 return null;
             }
             long bytes = missed.key().bytes().length + (long) record.set().encodedBytes();
-            return new HandoffItem(missed.key(), record.set(), missed.targets(), bytes, 0);
+            return new HandoffItem(missed.key(), record.set(), missed.targets(), bytes, 0, missed.number());
         } catch (StorageException e) {
             unreadable++;
             why = String.valueOf(e.getMessage());

@@ -23,14 +23,16 @@ final class LaneMissedWrites {
     private final MissedWrites total;
     private final NavigableMap<byte[], MissedWrite> missedWrites = new TreeMap<>(Arrays::compareUnsigned);
     private final Map<String, Integer> byTarget = new TreeMap<>();
+    private long added;
     private Runnable onFirst = () -> {};
 
     /**
      * A record whose latest write some owners have missed.
      *
      * @param targets the node ids of these owners, sorted
+     * @param number changes with each further write of the key that is missed
      */
-    record MissedWrite(StoredKey key, List<String> targets) {}
+    record MissedWrite(StoredKey key, List<String> targets, long number) {}
 
     LaneMissedWrites(MissedWrites total) {
         this.total = total;
@@ -59,7 +61,7 @@ final class LaneMissedWrites {
     void add(StoredKey key, List<String> targets) {
         MissedWrite before = missedWrites.get(key.bytes());
         List<String> known = before == null ? List.of() : before.targets();
-        if (known.containsAll(targets) || before == null && !total.reserve(size(key))) {
+        if (before == null && !total.reserve(size(key))) {
             return;
         }
         TreeSet<String> union = new TreeSet<>(known);
@@ -68,7 +70,7 @@ final class LaneMissedWrites {
                 union.stream().filter(target -> !known.contains(target)).toList();
         more.forEach(target -> count(target, 1));
         boolean isFirst = missedWrites.isEmpty();
-        missedWrites.put(key.bytes(), new MissedWrite(key, List.copyOf(union)));
+        missedWrites.put(key.bytes(), new MissedWrite(key, List.copyOf(union), ++added));
         if (isFirst) {
             onFirst.run();
         }
@@ -91,9 +93,14 @@ final class LaneMissedWrites {
             missedWrites.remove(key.bytes());
             total.release(size(key));
         } else {
-            missedWrites.put(key.bytes(), new MissedWrite(key, rest));
+            missedWrites.put(key.bytes(), new MissedWrite(key, rest, before.number()));
         }
         return true;
+    }
+
+    boolean isLatest(StoredKey key, long number) {
+        MissedWrite missed = missedWrites.get(key.bytes());
+        return missed != null && missed.number() == number;
     }
 
     /** Returns the first entry after a position that one of these owners missed; null if there is none. */

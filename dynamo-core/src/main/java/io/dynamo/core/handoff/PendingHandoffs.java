@@ -72,8 +72,10 @@ public final class PendingHandoffs implements CommitParticipant {
      * @param targets the node ids of the owners to send it to
      * @param bytes the approximate size of the message
      * @param sinceMillis when the hint was stored; 0 for a missed write, where this node is an owner of the key itself
+     * @param number that of a missed write; 0 for a hint
      */
-    public record HandoffItem(StoredKey key, VersionSet set, List<String> targets, long bytes, long sinceMillis) {
+    public record HandoffItem(
+            StoredKey key, VersionSet set, List<String> targets, long bytes, long sinceMillis, long number) {
 
         /** Returns whether this is a missed write; otherwise it is a hint. */
         public boolean isMissedWrite() {
@@ -107,7 +109,8 @@ public final class PendingHandoffs implements CommitParticipant {
                     record.set(),
                     record.hint().targets(),
                     bytes,
-                    record.hint().sinceMillis()));
+                    record.hint().sinceMillis(),
+                    0));
         }
         if (items.isEmpty()) {
             hints.counts().roundEnds();
@@ -193,20 +196,16 @@ public final class PendingHandoffs implements CommitParticipant {
     }
 
     /**
-     * Handles the acknowledgement of an owner. The hint or missed write for this owner is removed, unless the record
+     * Handles the acknowledgement of an owner. The hint or missed write for this owner is removed, unless it
      * has changed since it was sent: then it is sent again (traps T20).
      */
     public boolean handedOver(HandoffItem sent, String target) {
         return sent.isMissedWrite() ? missedWriteDelivered(sent, target) : handedOver(sent.key(), target, sent.set());
     }
 
-    /** Forgets a missed write, unless the record has changed since it was sent. */
+    /** Forgets a missed write, unless a later one was missed. A hot record changes during every long round trip. */
     private boolean missedWriteDelivered(HandoffItem sent, String target) {
-        try {
-            return replica.look(sent.key()).set().equals(sent.set()) && missedWrites.remove(sent.key(), target);
-        } catch (StorageException e) {
-            return false;
-        }
+        return missedWrites.isLatest(sent.key(), sent.number()) && missedWrites.remove(sent.key(), target);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dynamo.core.link;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,6 +13,18 @@ final class LatencyEstimate {
 
     private volatile long meanNanos;
     private volatile long deviationNanos;
+    private final long[] roundTrips = new long[16];
+    private long heartbeats;
+    volatile long shortestTripNanos;
+    volatile long longestTripNanos;
+
+    /** Adds the round trip of a heartbeat, which waits for no disk. Thread: the control lane. */
+    void addRoundTrip(long nanos) {
+        roundTrips[(int) (heartbeats++ % roundTrips.length)] = nanos;
+        var recent = Arrays.stream(roundTrips).limit(heartbeats).summaryStatistics();
+        shortestTripNanos = recent.getMin();
+        longestTripNanos = recent.getMax();
+    }
 
     void add(long sampleNanos) {
         long mean = meanNanos;

@@ -40,9 +40,10 @@ public final class Links implements PeerLink.Sender {
 
     /** Creates links to the members of a state, and returns its routing table. */
     public MembershipRoutingTable prepare(ClusterState state) {
+        ClusterState.Member own = state.member(id());
         for (ClusterState.Member member : state.members()) {
             links.computeIfAbsent(member.id(), id -> new PeerLink(this, id, member.address()))
-                    .follow(member);
+                    .follow(member, own == null ? settings.self().zone() : own.zone());
         }
         return new MembershipRoutingTable(state, settings, this::to);
     }

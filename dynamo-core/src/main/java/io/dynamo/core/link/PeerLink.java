@@ -77,6 +77,7 @@ public final class PeerLink implements Peer {
     private boolean isReplyPending;
     private volatile String problem = "no answer to the handshake yet";
     private volatile boolean isRemoved;
+    private volatile boolean isInOtherZone;
     private volatile long placement;
     private final LatencyEstimate latency = new LatencyEstimate();
     private final AtomicInteger longestRefusedBytes = new AtomicInteger();
@@ -101,7 +102,8 @@ public final class PeerLink implements Peer {
     }
 
     /** Applies the member's entry in the cluster state. */
-    void follow(ClusterState.Member member) {
+    void follow(ClusterState.Member member, String ownZone) {
+        isInOtherZone = !member.zone().equals(ownZone);
         if (!stated.equals(member.address())) {
             stated = member.address();
             address = stated;
@@ -269,7 +271,21 @@ public final class PeerLink implements Peer {
 
     @Override
     public long overdueNanos() {
-        return latency.overdueNanos();
+        return Math.max(latency.overdueNanos(), distanceNanos());
+    }
+
+    @Override
+    public long distanceNanos() {
+        return isInOtherZone ? latency.shortestTripNanos : 0;
+    }
+
+    @Override
+    public long longestTripNanos() {
+        return latency.longestTripNanos;
+    }
+
+    public void heartbeatAnswered(long roundTripNanos) {
+        latency.addRoundTrip(roundTripNanos);
     }
 
     @Override

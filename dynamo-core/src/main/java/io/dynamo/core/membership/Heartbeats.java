@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -29,6 +30,8 @@ final class Heartbeats {
     private final ClusterStates states;
     private final AtomicLong numbers = new AtomicLong();
     private final HeartbeatTimes times;
+    // When the latest heartbeats were created, by their number.
+    private final AtomicLongArray sentNanos = new AtomicLongArray(1_024);
     private volatile Supplier<Handshake.Background> background = () -> Handshake.Background.NONE;
     private volatile BooleanSupplier isCatchingUp = () -> true;
     private volatile boolean canReadAll;
@@ -75,6 +78,14 @@ final class Heartbeats {
                 .round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise, routing.members().length == 1);
     }
 
+    /** Measures the round trip of a heartbeat, unless its time is forgotten. */
+    void answered(PeerLink link, long number) {
+        if (number > Math.max(0, numbers.get() - sentNanos.length()) && number <= numbers.get()) {
+            link.heartbeatAnswered(
+                    services.runtime().nanoTime() - sentNanos.get(Math.floorMod(number, sentNanos.length())));
+        }
+    }
+
     /** Returns whether a frame may be older than {@code message.lifetime}. */
     boolean isTooOld(Envelope envelope) {
         return times.isTooOld(envelope.heard(), services.runtime().nanoTime());
@@ -112,13 +123,16 @@ final class Heartbeats {
     private Handshake next(boolean isLinked, Map<String, StoreDefinition> news) {
         // Read first: this node's progress in an earlier state must not count for this one.
         long stateNumber = states.number();
+        long number = numbers.incrementAndGet();
+        sentNanos.set(
+                Math.floorMod(number, sentNanos.length()), services.runtime().nanoTime());
         return new Handshake(
                 states.cluster(),
                 Handshake.PROTOCOL,
                 services.incarnations().directory(),
                 incarnationId,
                 isLinked ? List.of() : agreed,
-                numbers.incrementAndGet(),
+                number,
                 staleDiskDetector.state(isLinked),
                 background.get(),
                 !isLinked || isCatchingUp.getAsBoolean(),

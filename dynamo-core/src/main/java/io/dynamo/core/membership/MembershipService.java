@@ -440,6 +440,7 @@ public final class MembershipService {
             return;
         }
         link.replyPending(false);
+        heartbeats.answered(link, response.number());
         sendStateIfBehind(link, response.handshake());
         DataDirectoryRegistry.Judgement judgement = judge(link, response.handshake());
         if (!judgement.replaces().isEmpty()) {

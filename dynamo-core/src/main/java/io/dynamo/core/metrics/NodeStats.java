@@ -36,6 +36,7 @@ public final class NodeStats {
     private final LongAdder lostPartitions = new LongAdder();
     private final LongAdder suspicions = new LongAdder();
     private final LatencyHistogram latencyHistogram = new LatencyHistogram();
+    private final LatencyHistogram loadHistogram = new LatencyHistogram();
     private final WriteBuffer buffer = new WriteBuffer();
     private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
 
@@ -80,6 +81,11 @@ public final class NodeStats {
     /** Returns the latencies of successful reads and writes on this coordinator. */
     public LatencyHistogram latencyHistogram() {
         return latencyHistogram;
+    }
+
+    /** Returns the latencies less the time that distance explains, for the background throttle. */
+    public LatencyHistogram loadHistogram() {
+        return loadHistogram;
     }
 
     public void failed(String store) {

@@ -56,6 +56,12 @@ public interface Peer {
      */
     long overdueNanos();
 
+    /** Returns the shortest recent round trip of a heartbeat if the peer is in another zone, else 0 (ADR 0058). */
+    long distanceNanos();
+
+    /** Returns the longest recent round trip of a heartbeat, in any zone. */
+    long longestTripNanos();
+
     /**
      * Records the response time of an answer.
      *
@@ -82,7 +88,10 @@ public interface Peer {
         if (isSelf()) {
             return -1;
         }
-        return !isLinked() ? Long.MAX_VALUE : isSuspected() ? Long.MAX_VALUE - 1 : overdueNanos();
+        // Distance weighs more, so that a few slow answers nearby do not send requests to another region.
+        return !isLinked()
+                ? Long.MAX_VALUE
+                : isSuspected() ? Long.MAX_VALUE - 1 : overdueNanos() + 16 * distanceNanos();
     }
 
     /**

@@ -78,6 +78,20 @@ public interface RoutingTable {
         return preferenceList(0);
     }
 
+    /** Returns the distance to the farthest member. */
+    default long distanceNanos() {
+        long farthest = 0;
+        for (Peer member : members()) {
+            farthest = Math.max(farthest, member.distanceNanos());
+        }
+        return farthest;
+    }
+
+    /** Returns how many times more background work must be in flight than on a LAN: once more for each 5 ms of distance. */
+    default int windowFactor() {
+        return (int) Math.min(16, 1 + distanceNanos() / 5_000_000);
+    }
+
     /** Returns why a key cannot be read from every other member now; empty if it can. */
     default String obstacle() {
         for (Peer member : members()) {

@@ -29,7 +29,7 @@ class BackgroundThrottleTest {
     private double busy(int requests, long nanos) {
         runtime.advance(SECOND / 2);
         for (int i = 0; i < requests; i++) {
-            stats.written("s", nanos);
+            stats.loadHistogram().add(nanos);
         }
         return throttle.share();
     }
@@ -85,7 +85,7 @@ class BackgroundThrottleTest {
 
     private void slow(int requests) {
         for (int i = 0; i < requests; i++) {
-            stats.written("s", SECOND);
+            stats.loadHistogram().add(SECOND);
         }
     }
 
@@ -198,7 +198,7 @@ class BackgroundThrottleTest {
         throttle.advertised();
         for (int step = 0; step < 7; step++) {
             for (int i = 0; i < 5_000; i++) {
-                stats.written("s", step < 5 ? 2 * MILLI : 40 * MILLI);
+                stats.loadHistogram().add(step < 5 ? 2 * MILLI : 40 * MILLI);
             }
             runtime.advance(10 * SECOND);
             throttle.advertised();
@@ -240,7 +240,7 @@ class BackgroundThrottleTest {
         busy(1_000, 60 * MILLI);
         busy(1_000, 60 * MILLI);
         runtime.advance(MILLI);
-        stats.written("s", MILLI);
+        stats.loadHistogram().add(MILLI);
         assertThat(throttle.share()).isEqualTo(0.5);
         assertThat(throttle.share()).isEqualTo(0.5);
     }
@@ -294,7 +294,7 @@ class BackgroundThrottleTest {
         for (int step = 0; step < 2; step++) {
             throttle.advertised();
             for (int i = 0; i < 1_000; i++) {
-                stats.written("s", 10 * MILLI);
+                stats.loadHistogram().add(10 * MILLI);
             }
             runtime.advance(SECOND / 2);
         }

@@ -79,6 +79,16 @@ public final class FakePeer implements Peer {
     public void answered(long elapsedNanos) {}
 
     @Override
+    public long distanceNanos() {
+        return 0;
+    }
+
+    @Override
+    public long longestTripNanos() {
+        return 0;
+    }
+
+    @Override
     public void asked(long nowNanos) {
         asked++;
     }

@@ -234,6 +234,7 @@ public final class Restore {
         private final Map<String, KeyRestore> unverified = new LinkedHashMap<>();
         private final List<String> problems = new ArrayList<>();
         private final RestoreLimits limits;
+        private final long verifyAfterNanos;
         private long unverifiedBytes;
         private long batchBytes;
         private long total;
@@ -241,7 +242,16 @@ public final class Restore {
         Run(Dynamo dynamo) {
             this.dynamo = dynamo;
             this.pace = new Pace(dynamo, maxWait, isFullSpeed);
-            this.limits = MembershipMapper.restoreLimits(pace.status());
+            var status = pace.status();
+            this.limits = MembershipMapper.restoreLimits(status);
+            // An update in another region may need a round trip to read, and one to write.
+            this.verifyAfterNanos = VERIFY_AFTER.toNanos()
+                    + 2
+                            * status.getNodesList().stream()
+                                    .flatMap(node -> node.getMembersList().stream())
+                                    .mapToLong(member -> member.getAnswersWithinNanos())
+                                    .max()
+                                    .orElse(0);
         }
 
         Summary restore() throws IOException {
@@ -357,7 +367,7 @@ public final class Restore {
         /** Rereads the replaced keys, after giving concurrent updates that read the old values time to write. */
         private void verify() throws IOException {
             flush();
-            pace.sleep(unverified.isEmpty() ? 0 : VERIFY_AFTER.toNanos());
+            pace.sleep(unverified.isEmpty() ? 0 : verifyAfterNanos);
             for (Map.Entry<String, KeyRestore> written : new LinkedHashMap<>(unverified).entrySet()) {
                 batch.put(written.getKey(), written.getValue());
                 if (isBatchFull()) {

@@ -54,7 +54,11 @@ public final class Counters {
     private static List<String> otherFields(Store<Document> store) {
         List<String> fields = List.of();
         try {
-            for (var sample = store.scan("").limit(SAMPLE).iterator(); sample.hasNext(); ) {
+            // The nearest owner is enough. A quorum may cost a trip to another region for each partition.
+            for (var sample = store.scan("", Option.r(1), Option.pr(0))
+                            .limit(SAMPLE)
+                            .iterator();
+                    sample.hasNext(); ) {
                 fields = sample.next().read().value().orElseThrow().children("");
                 if (fields.equals(List.of("count"))) {
                     return List.of();

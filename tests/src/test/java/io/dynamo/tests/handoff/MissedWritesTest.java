@@ -88,6 +88,8 @@ class MissedWritesTest {
             cluster.text("a").put("k", "two", Context.none());
             cluster.network.lose(message ->
                     message.is(PutReplicaRequest.class) && message.to().equals("c"));
+            // The second write counts as missed once its late answers are no longer awaited.
+            cluster.time.run(Duration.ofMillis(100));
             cluster.network.deliverHeld(1);
             cluster.time.run(Duration.ofMillis(5));
             assertThat(missedWrites(cluster, "a", "c"))

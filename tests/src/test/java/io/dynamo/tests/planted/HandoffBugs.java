@@ -47,8 +47,8 @@ final class HandoffBugs {
                     .breaks("I4")
                     .inProfile("missed-writes")
                     .failsTest("MissedWritesTest", "lostAcknowledgement_leavesTheMissedWrite"),
-            PlantedBug.named("a missed write counts as delivered although its record has changed")
-                    .in("PendingHandoffs", "replica.look(sent.key()).set().equals(sent.set()) && ", "")
+            PlantedBug.named("a missed write counts as delivered although a later one was missed")
+                    .in("PendingHandoffs", "missedWrites.isLatest(sent.key(), sent.number()) && ", "")
                     .breaks("I4")
                     .inProfile("missed-writes")
                     .failsTest("MissedWritesTest", "writeDuringTheHandoff_staysAMissedWrite"));
