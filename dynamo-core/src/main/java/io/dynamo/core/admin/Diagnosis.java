@@ -83,8 +83,23 @@ final class Diagnosis {
                         + node.getUnlinkedMap().get(id))
                 .findFirst()
                 .orElse("");
+        List<String> zone = membership.members().stream()
+                .filter(other -> other.zone().equals(member.zone()))
+                .map(Member::id)
+                .filter(other -> !status.getStatesOrThrow(other).equals("expected"))
+                .toList();
+        boolean isZoneDown = zone.stream().map(status::getStatesOrThrow).allMatch("down"::equals);
         if (member.address().isEmpty()) {
             problem(id + " has not started yet.", "Start it with cluster.seeds, or end the change: dynamo abort.");
+        } else if (isZoneDown && !member.zone().isEmpty()) {
+            // One problem stands for all its members.
+            if (id.equals(zone.get(0))) {
+                problem(
+                        "Zone " + member.zone() + " is unreachable: " + and(zone) + (zone.size() == 1 ? " is" : " are")
+                                + " down, or cut off.",
+                        "Check its nodes and its network: it may still serve its own clients."
+                                + " If it is gone for good: dynamo remove " + String.join(" ", zone) + "." + why);
+            }
         } else if (silent.contains(id) && linked.isEmpty()) {
             problem(
                     id + " is down, or cut off.",

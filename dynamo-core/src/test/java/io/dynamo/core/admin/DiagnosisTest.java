@@ -82,6 +82,35 @@ class DiagnosisTest {
                 .containsExactly("Writes of 3 keys wait for a, for up to 3 min.");
     }
 
+    @Test
+    void zone_isUnreachable_onlyIfAllItsMembersAreDown() {
+        NodeStatus cutOff = A.toBuilder()
+                .putUnlinked("b", "no route")
+                .putUnlinked("c", "no route")
+                .build();
+        NodeStatus b = A.toBuilder().setId("b").putUnlinked("c", "no route").build();
+
+        assertThat(problemsWithBAndCIn("us", cutOff)).singleElement().satisfies(problem -> {
+            assertThat(problem.getWhat()).isEqualTo("Zone us is unreachable: b and c are down, or cut off.");
+            assertThat(problem.getAdvice()).endsWith("dynamo remove b c. a reports: no route");
+        });
+        assertThat(problemsWithBAndCIn(
+                        "us", cutOff.toBuilder().removeUnlinked("b").build(), b))
+                .extracting(Finding::getWhat)
+                .containsExactly("c is down, or cut off.");
+        assertThat(problemsWithBAndCIn("", cutOff))
+                .extracting(Finding::getWhat)
+                .containsExactly("b is down, or cut off.", "c is down, or cut off.");
+    }
+
+    private static List<Finding> problemsWithBAndCIn(String zone, NodeStatus... nodes) {
+        List<Member> members = Stream.of("a", "b", "c")
+                .map(id -> new Member(id, id + ":1", id.equals("a") ? "eu" : zone, true, false, 0))
+                .toList();
+        Membership membership = new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of());
+        return Diagnosis.of(membership, List.of(nodes), List.of()).getProblemsList();
+    }
+
     private static Hints hints(Duration oldest) {
         return Hints.newBuilder()
                 .setTarget("a")

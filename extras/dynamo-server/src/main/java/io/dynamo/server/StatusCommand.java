@@ -9,6 +9,7 @@ import io.dynamo.proto.NodeStatus;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -26,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "status",
         description = {
-            "Says what is wrong and what to do, and shows every member.",
+            "Says what is wrong and what to do, and shows the members by zone.",
             "Exits with status 1 if there is a problem. Keys and disk are estimates."
         },
         footer = {"%nExamples:", "  dynamo status", "  dynamo status --json | jq .problems"})
@@ -57,7 +58,7 @@ final class StatusCommand implements Callable<Integer> {
         return status.getHealthy() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static void print(ClusterStatus status, PrintWriter out) {
+    static void print(ClusterStatus status, PrintWriter out) {
         if (status.getHealthy()) {
             out.println("OK       All members are up, and no partition lacks a copy.");
         }
@@ -66,7 +67,9 @@ final class StatusCommand implements Callable<Integer> {
         out.println();
         List<List<String>> rows = Stream.concat(
                         Stream.of(COLUMNS),
-                        status.getMembership().getMembersList().stream().map(member -> row(status, member)))
+                        status.getMembership().getMembersList().stream()
+                                .sorted(Comparator.comparing(MembershipMember::getZone))
+                                .map(member -> row(status, member)))
                 .toList();
         String format = IntStream.range(0, COLUMNS.size())
                 .map(column -> rows.stream()

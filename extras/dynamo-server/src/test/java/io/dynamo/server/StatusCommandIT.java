@@ -3,6 +3,7 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.proto.ClusterStatus;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +45,23 @@ class StatusCommandIT {
             assertThat(json.at("/healthy").booleanValue()).isTrue();
             assertThat(json.at("/membership/members/0/address").stringValue()).isEqualTo(cluster.seed());
         }
+    }
+
+    @Test
+    void members_areGroupedByZone() {
+        ClusterStatus.Builder status = ClusterStatus.newBuilder();
+        for (String id : List.of("a", "b", "c")) {
+            status.putStates(id, "up")
+                    .getMembershipBuilder()
+                    .addMembersBuilder()
+                    .setId(id)
+                    .setZone(id.equals("b") ? "eu" : "us");
+        }
+        StringWriter out = new StringWriter();
+
+        StatusCommand.print(status.build(), new PrintWriter(out));
+
+        assertThat(out.toString()).containsPattern("b .* eu .*\\Ra .* us .*\\Rc .* us ");
     }
 
     @Test
