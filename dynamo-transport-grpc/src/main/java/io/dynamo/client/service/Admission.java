@@ -107,6 +107,10 @@ final class Admission {
         }
     }
 
+    long nowNanos() {
+        return clock.getAsLong();
+    }
+
     private void tick() {
         synchronized (this) {
             isTimerSet = false;

@@ -2,6 +2,8 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.client.proto.DeleteDocumentRequest;
+import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.internal.Failures;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -42,6 +44,8 @@ abstract class AdmittedCall implements Admission.Call {
     private final long arrivedNanos = System.nanoTime();
     private final long bytes;
     private final long limitNanos;
+    // How many quorums the call waits for, one after another. Each may need a trip to another region.
+    private final int quorums;
     private long leftNanos = Long.MAX_VALUE;
 
     /** {@code timeoutMillis} is that of the request's options, unsigned; 0 if it has none. */
@@ -50,6 +54,7 @@ abstract class AdmittedCall implements Admission.Call {
         this.connection = streamed == null ? CONNECTION.get() : streamed.stream();
         this.admission = admission;
         this.loop = loop;
+        this.quorums = request instanceof PatchRequest || request instanceof DeleteDocumentRequest ? 2 : 1;
         this.bytes = CALL_BYTES + (long) request.getSerializedSize();
         this.limitNanos = Math.min(
                 streamed == null ? leftOf(context.getDeadline()) : streamed.leftNanos,
@@ -109,12 +114,13 @@ abstract class AdmittedCall implements Admission.Call {
             admission.ended(false);
             return;
         }
-        long startNanos = System.nanoTime();
+        long startNanos = admission.nowNanos();
         context.run(() -> {
             // The call holds its slot until the event loop handles its response. Otherwise a lagging loop would admit
             // every call that it reads, while the rest queue up unnoticed in the socket buffers.
             var unused = serve().whenCompleteAsync(
-                            (done, failure) -> admission.ended(System.nanoTime() - startNanos > leftNanos / 4
+                            (done, failure) -> admission.ended(admission.nowNanos() - startNanos
+                                            > leftNanos / 4 * quorums
                                     || failure != null && Failures.unwrap(failure) instanceof OverloadedException),
                             loop);
         });
