@@ -34,7 +34,7 @@ final class Calls {
         void onSent();
     }
 
-    private final Channels channels;
+    final Channels channels;
     private final int replyBytesMax;
 
     // Confined to the event loop.

@@ -39,7 +39,7 @@ final class Channels {
     private static final int RELOAD_MINUTES = 1;
     private static final int CLOSE_SECONDS = 1;
     private static final int CONNECT_MILLIS_MAX = 1_000;
-    private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The limit for connecting, TLS handshake and first bytes of a node. */
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -50,7 +50,7 @@ final class Channels {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("dynamo-client-io", true), NioIoHandler.newFactory());
     private final ConcurrentHashMap<Address, ManagedChannel> channels = new ConcurrentHashMap<>();
-    /** Nodes that did not answer, with the time until which they are asked last. */
+    /** Nodes that did not answer, with the time of their next probe. */
     private final ConcurrentHashMap<Address, Long> suspects = new ConcurrentHashMap<>();
 
     /** When each node last served a call. */
@@ -152,17 +152,26 @@ final class Channels {
                 .build();
     }
 
-    /** Marks a node that did not answer in time, so that it is asked last for a while. */
+    /** Marks a node that did not answer in time, so that it is asked last until it answers a call or a probe. */
     void suspect(Address node) {
-        suspects.put(node, System.nanoTime() + SUSPECT_NANOS);
+        suspects.put(node, System.nanoTime() + PROBE_NANOS);
+    }
+
+    /** Returns whether a node is marked and due for a probe. If so, the next one is due an interval later. */
+    boolean claimProbe(Address node) {
+        Long due = suspects.get(node);
+        long now = System.nanoTime();
+        return due != null && now - due >= 0 && suspects.replace(node, due, now + PROBE_NANOS);
+    }
+
+    void clearSuspicion(Address node) {
+        suspects.remove(node);
     }
 
     /** Records that a node has served a call, and removes its mark. */
     void answered(Address node) {
         answeredNanos.put(node, System.nanoTime());
-        if (!suspects.isEmpty()) {
-            suspects.remove(node);
-        }
+        clearSuspicion(node);
     }
 
     /** Returns the time since a node last served a call of this client. */
@@ -172,17 +181,10 @@ final class Channels {
     }
 
     /**
-     * Returns whether a node should be asked last: it did not answer recently, or the last attempt to connect failed.
+     * Returns whether a node should be asked last: it has stopped answering, or the last attempt to connect failed.
      */
     boolean isDown(Address node) {
-        Long until = suspects.get(node);
-        if (until != null) {
-            if (until - System.nanoTime() > 0) {
-                return true;
-            }
-            suspects.remove(node, until);
-        }
-        return isUnreachable(node);
+        return suspects.containsKey(node) || isUnreachable(node);
     }
 
     private boolean isUnreachable(Address node) {

@@ -9,15 +9,19 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The placement of a cluster as a client knows it (Dynamo §6.4). Immutable.
  *
  * @param digest identifies the placement
+ * @param local the members in the client's zone
  */
-record ClientRing(long digest, List<String> ids, List<Address> members, List<List<Address>> partitions) {
+record ClientRing(
+        long digest, List<String> ids, List<Address> members, Set<Address> local, List<List<Address>> partitions) {
 
-    static ClientRing of(RingResponse response) {
+    static ClientRing of(RingResponse response, String zone) {
         List<Address> members =
                 response.getMembersList().stream().map(ClientRing::address).toList();
         List<List<Address>> partitions = response.getPartitionsList().stream()
@@ -30,6 +34,10 @@ record ClientRing(long digest, List<String> ids, List<Address> members, List<Lis
                 response.getDigest(),
                 response.getMembersList().stream().map(Member::getId).toList(),
                 members,
+                response.getMembersList().stream()
+                        .filter(member -> !zone.isEmpty() && member.getZone().equals(zone))
+                        .map(ClientRing::address)
+                        .collect(Collectors.toUnmodifiableSet()),
                 partitions);
     }
 
@@ -40,6 +48,17 @@ record ClientRing(long digest, List<String> ids, List<Address> members, List<Lis
     /** Returns the preference list of a key (Dynamo §4.3). */
     List<Address> preferenceList(String key) {
         return partitions.get(partition(key));
+    }
+
+    /** Moves the nodes of the client's zone to the front, in their order, and returns how many there are. */
+    int moveLocalFirst(List<Address> nodes) {
+        int moved = 0;
+        for (int i = 0; i < nodes.size(); i++) {
+            if (local.contains(nodes.get(i))) {
+                nodes.add(moved++, nodes.remove(i));
+            }
+        }
+        return moved;
     }
 
     private int partition(String key) {

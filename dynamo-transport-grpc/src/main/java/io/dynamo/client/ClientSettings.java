@@ -20,6 +20,7 @@ import java.util.Map;
  * @param connectTimeout the time limit for the first fetch of the ring, including all attempts
  * @param refresh the interval at which the ring is fetched
  * @param followsRing whether a request goes to an owner of its key first
+ * @param zone the zone whose nodes are asked first; empty for none
  * @param inFlightMax the number of operations that may run at the same time
  * @param maxResponseBytes the size of the largest response accepted
  */
@@ -30,6 +31,7 @@ record ClientSettings(
         Duration connectTimeout,
         Duration refresh,
         boolean followsRing,
+        String zone,
         int inFlightMax,
         int maxResponseBytes,
         Tls tls) {
@@ -74,6 +76,7 @@ record ClientSettings(
                 client.duration("connect-timeout"),
                 client.duration("refresh"),
                 client.text("routing").equals("ring"),
+                client.text("zone"),
                 client.number("in-flight"),
                 Math.toIntExact(client.bytes("max-response")),
                 tls(client));

@@ -49,12 +49,17 @@ final class Connection {
             connection.ring.first(waits);
             connection.ring.refreshLater(connection.timer);
             var unused = connection.timer.scheduleWithFixedDelay(
-                    connection.channels::retry, RETRY_MILLIS, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    connection::retry, RETRY_MILLIS, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
             connection.close();
             throw e;
         }
         return connection;
+    }
+
+    private void retry() {
+        channels.retry();
+        ring.probe();
     }
 
     private static Thread daemon(Runnable task, String name) {
@@ -81,8 +86,12 @@ final class Connection {
 
     /** Sends a request to the nodes of a key's preference list, one after another. */
     <Q, A> CompletableFuture<A> ask(
-            FailoverCall.Operation<Q, A> operation, String key, boolean repeated, ToLongFunction<A> ringOf) {
-        return ask(operation, settings.followsRing() ? ring.nodesFor(key) : ring.anyNodes(), repeated, ringOf);
+            FailoverCall.Operation<Q, A> operation,
+            String store,
+            String key,
+            boolean repeated,
+            ToLongFunction<A> ringOf) {
+        return ask(operation, ring.nodesFor(store, key, false), repeated, ringOf);
     }
 
     /** Sends a request to one member, or to any node if its address is not known yet. */
@@ -94,7 +103,7 @@ final class Connection {
     /** Sends a get to the owners of a key, one after another, and then to the other nodes. */
     <Q, A> CompletableFuture<A> read(
             FailoverCall.Operation<Q, A> operation, String store, String key, ToLongFunction<A> ringOf) {
-        return ask(operation, settings.followsRing() ? ring.nodesToRead(store, key) : ring.anyNodes(), false, ringOf);
+        return ask(operation, ring.nodesFor(store, key, true), false, ringOf);
     }
 
     /** Sends a request to any node. */
@@ -108,7 +117,7 @@ final class Connection {
             return CompletableFuture.failedFuture(
                     new UnavailableException(operation.name() + ": the client is closed"));
         }
-        return new FailoverCall<>(operation, channels, calls, nodes, repeated)
+        return new FailoverCall<>(operation, calls, nodes, ring.local(), repeated)
                 .start()
                 .whenComplete((answered, failure) -> {
                     if (failure instanceof WriteIdException) {

@@ -16,6 +16,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -58,12 +59,13 @@ final class FailoverCall<Q, A> {
     private final Operation<Q, A> operation;
     private final Channels channels;
     private final Calls calls;
-    private final List<Address> nodes;
+    private final Set<Address> local;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
     private final List<ReplicaAnswer> answers = new ArrayList<>();
     private final List<Try> open = new ArrayList<>(1);
 
+    private List<Address> nodes;
     private int next;
     private boolean mayHaveArrived;
     private boolean isRefused;
@@ -73,11 +75,12 @@ final class FailoverCall<Q, A> {
     /** A response and the node that sent it. */
     record Answered<A>(A answer, Address by) {}
 
-    FailoverCall(Operation<Q, A> operation, Channels channels, Calls calls, List<Address> nodes, boolean repeated) {
+    FailoverCall(Operation<Q, A> operation, Calls calls, List<Address> nodes, Set<Address> local, boolean repeated) {
         this.operation = operation;
-        this.channels = channels;
+        this.channels = calls.channels;
         this.calls = calls;
         this.nodes = nodes;
+        this.local = local;
         this.mayHaveArrived = repeated;
     }
 
@@ -147,8 +150,24 @@ final class FailoverCall<Q, A> {
                 return;
             }
             mayHaveArrived |= open.stream().anyMatch(attempt -> attempt.wasSent);
+            switchZone();
         }
         tryNext();
+    }
+
+    /**
+     * Lets a node outside the client's zone follow a silent one inside it, and the other way round. The whole zone or the
+     * link may be gone, and trying its nodes one by one would use up the timeout.
+     */
+    private void switchZone() {
+        boolean wasLocal = local.contains(nodes.get(next - 1));
+        for (int i = next; i < nodes.size(); i++) {
+            if (local.contains(nodes.get(i)) != wasLocal && !channels.isDown(nodes.get(i))) {
+                nodes = new ArrayList<>(nodes);
+                nodes.add(next, nodes.remove(i));
+                return;
+            }
+        }
     }
 
     private long leftNanos() {
@@ -195,6 +214,11 @@ final class FailoverCall<Q, A> {
             } else if (tooLarge != null) {
                 lastFailure = tooLarge;
                 isRefused = true;
+            }
+            // A call that is not hedged notices a silent node only here.
+            boolean isOverdue = failure == null && !operation.isHedged() && leftNanos() <= 0;
+            if (isOverdue && channels.silentNanos(attempt.node) >= hedgeNanos()) {
+                channels.suspect(attempt.node);
             }
             hasEnded = open.isEmpty() && (isRefused || next == nodes.size() || leftNanos() <= 0);
         }

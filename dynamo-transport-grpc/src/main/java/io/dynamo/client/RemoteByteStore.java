@@ -149,7 +149,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 Duration.ofNanos(leftNanos),
                 true);
         return connection
-                .ask(operation, key, write.attempt().isRetry(), WriteResponse::getRing)
+                .ask(operation, store, key, write.attempt().isRetry(), WriteResponse::getRing)
                 .thenApply(ApiMapper::result);
     }
 
@@ -197,7 +197,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 Duration.ofNanos(leftNanos),
                 isGroup);
         return (isGroup
-                        ? connection.ask(scan, prefix, false, ScanResponse::getRing)
+                        ? connection.ask(scan, store, prefix, false, ScanResponse::getRing)
                         : connection.askAny(scan, ScanResponse::getRing))
                 .thenApply(ApiMapper::page);
     }

@@ -3,6 +3,7 @@ package io.dynamo.client;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.proto.StoreSettings;
@@ -201,6 +202,12 @@ final class RingCache {
         }
     }
 
+    /** Checks whether silent nodes answer again, so that no request has to wait to find out. */
+    void probe() {
+        ClientRing known = known();
+        known.members().stream().filter(channels::claimProbe).forEach(node -> fetchLater(node, known, () -> {}));
+    }
+
     private void ask(Address node, ClientRing known) {
         if (asking.compareAndSet(false, true)) {
             askedNanos = System.nanoTime();
@@ -214,6 +221,7 @@ final class RingCache {
             @Override
             public void onNext(RingResponse response) {
                 take(node, response);
+                channels.clearSuspicion(node);
             }
 
             @Override
@@ -254,7 +262,16 @@ final class RingCache {
                 .collect(Collectors.toMap(StoreSettings::getName, StoreSettings::getN));
         ClientRing known = ring;
         if (known == null || known.digest() != response.getDigest()) {
-            ClientRing fresh = ClientRing.of(response);
+            ClientRing fresh = ClientRing.of(response, settings.zone());
+            if (!settings.zone().isEmpty() && fresh.local().isEmpty()) {
+                LOG.warn(
+                        "client.zone = {}, but no member has that node.zone, so requests go to any zone; the members have: {}",
+                        settings.zone(),
+                        response.getMembersList().stream()
+                                .map(Member::getZone)
+                                .distinct()
+                                .toList());
+            }
             ring = fresh;
             Set<Address> needed = new LinkedHashSet<>(fresh.members());
             needed.addAll(settings.seeds());
@@ -285,22 +302,27 @@ final class RingCache {
         return System.currentTimeMillis() + clock.aheadMillis();
     }
 
-    /** Returns the preference list of a key, with unreachable nodes last. */
-    List<Address> nodesFor(String key) {
-        return reachableFirst(known().preferenceList(key));
-    }
-
     /**
-     * Returns the preference list of a key for a get, which any owner can coordinate (Dynamo §6.4). The owners take turns at
-     * coming first, in the same order for all keys, so that concurrent gets share their messages.
+     * Returns the nodes to ask for a key: its owners, then the other nodes, and unreachable ones last. Within each group
+     * the client's zone comes first.
+     *
+     * @param takesTurns whether the nearest owners take turns at coming first, as for a get (Dynamo §6.4). The order is the
+     *     same for all keys, so that concurrent gets share their messages
      */
-    List<Address> nodesToRead(String store, String key) {
-        List<Address> nodes = new ArrayList<>(known().preferenceList(key));
-        long turn = firstTurn + System.nanoTime() / TURN_NANOS;
+    List<Address> nodesFor(String store, String key, boolean takesTurns) {
+        if (!settings.followsRing()) {
+            return anyNodes();
+        }
+        ClientRing known = known();
+        List<Address> nodes = new ArrayList<>(known.preferenceList(key));
         int owners = Math.min(
                 nodes.size(),
                 replicas.getOrDefault(store, stores.getStoreDefaults().getN()));
-        for (int i = 1; i < owners; i++) {
+        int localOwners = known.moveLocalFirst(nodes.subList(0, owners));
+        known.moveLocalFirst(nodes.subList(owners, nodes.size()));
+        int nearest = localOwners > 0 ? localOwners : owners;
+        long turn = firstTurn + System.nanoTime() / TURN_NANOS;
+        for (int i = 1; takesTurns && i < nearest; i++) {
             if (rank(nodes.get(i), turn) < rank(nodes.get(0), turn)) {
                 Collections.swap(nodes, 0, i);
             }
@@ -312,11 +334,17 @@ final class RingCache {
         return new SplittableRandom(turn << Integer.SIZE ^ node.hashCode()).nextLong();
     }
 
-    /** Returns all nodes in random order, with unreachable ones last. */
+    /** Returns all nodes in random order, with the client's zone first and unreachable ones last. */
     List<Address> anyNodes() {
         List<Address> nodes = new ArrayList<>(known().members());
         Collections.shuffle(nodes, ThreadLocalRandom.current());
+        known().moveLocalFirst(nodes);
         return reachableFirst(nodes);
+    }
+
+    /** Returns the members in the client's zone. */
+    Set<Address> local() {
+        return known().local();
     }
 
     private ClientRing known() {

@@ -20,7 +20,7 @@ class ClientRingTest {
             response.addMembers(Member.newBuilder().setHost("h").setPort(i));
             response.addPartitions(PreferenceList.newBuilder().addMember(i));
         }
-        return ClientRing.of(response.build());
+        return ClientRing.of(response.build(), "");
     }
 
     @Test

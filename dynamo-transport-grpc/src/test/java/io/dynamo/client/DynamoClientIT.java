@@ -158,13 +158,13 @@ class DynamoClientIT {
 
     @Test
     void gets_goToEachOwnerInTurn_andToNoOtherNode() {
-        List<Address> owners = client.ring().nodesFor("turns").subList(0, 3);
+        List<Address> owners = client.ring().nodesFor("any", "turns", false).subList(0, 3);
         Set<Address> asked = new HashSet<>();
 
         await().pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> {
-                    asked.add(client.ring().nodesToRead("any", "turns").get(0));
+                    asked.add(client.ring().nodesFor("any", "turns", true).get(0));
                     return asked.containsAll(owners);
                 });
 

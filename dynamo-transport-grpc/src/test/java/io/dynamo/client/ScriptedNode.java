@@ -15,9 +15,12 @@ import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
+import io.dynamo.client.proto.ScanRequest;
+import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Value;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.client.service.CallsService;
+import io.dynamo.proto.StoreSettings;
 import io.dynamo.proto.WriteId;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
@@ -27,6 +30,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +46,8 @@ final class ScriptedNode {
     enum Answer {
         WELL,
         SILENCE,
+        /** Does not even answer a request for the ring. */
+        FROZEN,
         BREAK,
         NOT_APPLIED,
         UNKNOWN,
@@ -58,6 +64,8 @@ final class ScriptedNode {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private volatile @Nullable ScriptedNode releases;
     private volatile Answer once = Answer.WELL;
+    private final AtomicInteger ignoredProbes = new AtomicInteger();
+    private volatile String zone = "";
     private volatile long clockAheadMillis;
     private volatile RingResponse ring = RingResponse.getDefaultInstance();
 
@@ -81,9 +89,19 @@ final class ScriptedNode {
                 : CallsService.of(new KeyValue(), (connection, method, request) -> request, Runnable::run);
         server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(calls)
+                .addService(ServerServiceDefinition.builder(KeyValueGrpc.SERVICE_NAME)
+                        .addMethod(KeyValueGrpc.getScanMethod(), ServerCalls.asyncUnaryCall(this::scan))
+                        .build())
                 .addService(new Admin())
                 .build()
                 .start();
+    }
+
+    private void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
+        if (!fails(answer, observer)) {
+            observer.onNext(ScanResponse.newBuilder().setRing(ring.getDigest()).build());
+            observer.onCompleted();
+        }
     }
 
     int port() {
@@ -116,6 +134,21 @@ final class ScriptedNode {
         once = given;
     }
 
+    void zone(String name) {
+        zone = name;
+    }
+
+    int ignoredProbes() {
+        return ignoredProbes.get();
+    }
+
+    /** Sets N in the current ring. */
+    void owners(int n) {
+        ring = ring.toBuilder()
+                .setStoreDefaults(StoreSettings.newBuilder().setN(n))
+                .build();
+    }
+
     void ring(List<ScriptedNode> members) {
         RingResponse.Builder response = RingResponse.newBuilder()
                 .setWriteIdRetentionMillis(60_000)
@@ -124,7 +157,10 @@ final class ScriptedNode {
         PreferenceList.Builder list = PreferenceList.newBuilder();
         for (ScriptedNode node : members) {
             list.addMember(response.getMembersCount());
-            response.addMembers(Member.newBuilder().setHost("127.0.0.1").setPort(node.port()));
+            response.addMembers(Member.newBuilder()
+                    .setHost("127.0.0.1")
+                    .setPort(node.port())
+                    .setZone(node.zone));
         }
         ring = response.addPartitions(list).build();
     }
@@ -155,7 +191,7 @@ final class ScriptedNode {
             case WELL -> {
                 return false;
             }
-            case SILENCE -> {}
+            case SILENCE, FROZEN -> {}
             case AFTER_THE_OTHERS -> throw new AssertionError("answered by the caller");
             case BREAK -> server.shutdownNow();
             case NOT_APPLIED ->
@@ -237,6 +273,10 @@ final class ScriptedNode {
     private final class Admin extends AdminGrpc.AdminImplBase {
         @Override
         public void ring(RingRequest request, StreamObserver<RingResponse> observer) {
+            if (answer == Answer.FROZEN) {
+                ignoredProbes.incrementAndGet();
+                return;
+            }
             observer.onNext(ring);
             observer.onCompleted();
         }
