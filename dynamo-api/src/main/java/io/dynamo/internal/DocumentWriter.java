@@ -19,12 +19,13 @@ final class DocumentWriter {
 
     // Updates stop waiting for complete reads that take longer than this (ADR 0058).
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int UNSETTLED_MAX = 128;
     private static final int SETTLINGS_MAX = 1 << 13;
 
     private final Stores stores;
     // The complete reads that no update has waited for, oldest first.
     private final Map<String, CompletableFuture<UnaryOperator<Document>>> settlings = new LinkedHashMap<>();
-    volatile boolean areReadsSlow;
+    private volatile boolean areReadsSlow;
     // In least-recently-used order. After a key is evicted, its next update needs a new actor.
     private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
     private volatile long completeMillis;
@@ -59,13 +60,19 @@ final class DocumentWriter {
         }
     }
 
-    /** Takes the result of a key's complete read: one that changes nothing while it runs, and null if there is no read. */
+    /** Takes the result of a key's complete read: one that changes nothing while it runs, and null if it failed or is missing. */
     synchronized @Nullable UnaryOperator<Document> takeSettling(String key) {
         var settling = settlings.get(key);
-        if (settling != null && settling.isDone()) {
-            settlings.remove(key);
+        if (settling != null && !settling.isDone()) {
+            return UnaryOperator.identity();
         }
-        return settling == null ? null : settling.getNow(UnaryOperator.identity());
+        settlings.remove(key);
+        return settling == null || settling.isCompletedExceptionally() ? null : settling.getNow(null);
+    }
+
+    /** A slow read is awaited only if the document has grown in spite of earlier ones, and the last one succeeded. */
+    boolean shouldAwaitRead(Document document) {
+        return !areReadsSlow || completeMillis != 0 && document.unsettled() > UNSETTLED_MAX;
     }
 
     boolean shouldSettle(Document document, long floorMillis) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads a key, changes its merged value, and writes it, so that the change counts once; see the package. */
 final class Update<V> extends QueuedOperation<Optional<V>> {
     private static final int TRIES_MAX = 3;
-    /** With more entries, an update waits even for a slow complete read: earlier ones have not settled the document. */
-    private static final int UNSETTLED_MAX = 128;
+    /** The least timeout of a complete read that no update waits for. A local update may have a much shorter one. */
+    private static final long UNAWAITED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_NANOS_FIRST = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -100,17 +100,16 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         }
 
         long askedNanos = stores.runtime.nanoTime();
+        boolean waits = typed.documents.shouldAwaitRead(history.get());
         // Up to two round trips, which leaves time for the one of the write.
-        var complete = bytes.getComplete(key, timeForRequest() / 8 * 5)
+        long readNanos = Math.max(timeForRequest() / 8 * 5, waits ? 0 : UNAWAITED_NANOS);
+        var complete = bytes.getComplete(key, readNanos)
                 .whenComplete((all, failure) ->
                         typed.documents.readUpTo(failure == null ? all.beforeMillis() : 0, askedNanos));
-        if (!typed.documents.areReadsSlow || history.get().unsettled() > UNSETTLED_MAX) {
+        if (waits) {
             return new Step.Await<>(complete, this::settle, failure -> apply(siblings, read, value, history));
         }
-        typed.documents.settleLater(
-                key,
-                complete.thenApplyAsync(this::settling, stores.runtime.callbacks())
-                        .exceptionally(failure -> UnaryOperator.identity()));
+        typed.documents.settleLater(key, complete.thenApplyAsync(this::settling, stores.runtime.callbacks()));
         return apply(siblings, read, value, history);
     }
 

@@ -82,9 +82,9 @@ class RegionLatencyTest {
         return cluster.open(id).store("likes", Document.CODEC, Document.RECONCILER);
     }
 
-    private Document like(String id, String key) {
+    private Document like(String id, String key, Option... options) {
         return likes(id)
-                .update(key, old -> Optional.of(old.orElse(Document.EMPTY).add("/count", 1)))
+                .update(key, old -> Optional.of(old.orElse(Document.EMPTY).add("/count", 1)), options)
                 .orElseThrow();
     }
 
@@ -276,15 +276,15 @@ class RegionLatencyTest {
         cluster.run(ofSeconds(150));
 
         List<Long> took = new ArrayList<>();
-        for (int round = 0; round < 2; round++) {
-            posts.forEach(post -> took.add(millis(() -> like("a", post))));
+        for (int round = 0; round < 3; round++) {
+            posts.forEach(post -> took.add(millis(() -> like("a", post, Option.timeout(ofMillis(100))))));
             cluster.run(ofSeconds(1));
         }
 
         assertThat(took.subList(1, took.size())).allMatch(millis -> millis <= LOCAL_MILLIS);
         for (String post : posts) {
             Document document = likes("e").get(post).value().orElseThrow();
-            assertThat(document.sum("/count")).isEqualTo(22);
+            assertThat(document.sum("/count")).isEqualTo(23);
             assertThat(document.unsettled()).isOne();
         }
     }

@@ -204,9 +204,12 @@ class SettlingTest {
             assertThat(bytes(add(cluster, "a", 1))).isGreaterThan(300);
             cluster.start("d");
             cluster.time.run(Duration.ofSeconds(10));
+            // The last complete read was slow, so this update leaves the result of its own to the next one.
+            add(cluster, "a", 1);
+            cluster.time.run(Duration.ofMillis(10));
 
             assertThat(bytes(add(cluster, "a", 1))).isLessThan(100);
-            assertThat(total(cluster)).isEqualTo(3);
+            assertThat(total(cluster)).isEqualTo(4);
         }
     }
 
