@@ -3,6 +3,7 @@ package io.dynamo.api;
 import io.dynamo.proto.NodeStatus;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs one node of a Dynamo cluster inside the application's process. Several nodes may run in one JVM. To look
@@ -51,8 +52,18 @@ public interface DynamoNode extends Dynamo {
      * @return the cluster, ready for requests
      */
     static LocalCluster local(int nodes, DynamoConfig config) {
+        return local(nodes, config, id -> "");
+    }
+
+    /**
+     * Opens a whole cluster in this JVM, with its nodes in zones; see {@link #local(int, DynamoConfig)}.
+     *
+     * @param zones gives {@code node.zone} for the id of a node, also of one that is added later; an empty zone leaves
+     *     the setting as it is
+     */
+    static LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
         Objects.requireNonNull(config, "config");
-        return NodeProvider.find().local(nodes, config);
+        return NodeProvider.find().local(nodes, config, Objects.requireNonNull(zones, "zones"));
     }
 
     /** {@return this node's id} */

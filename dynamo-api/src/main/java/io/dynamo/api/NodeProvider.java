@@ -2,6 +2,7 @@ package io.dynamo.api;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * For the library: finds the implementation of a node, {@code dynamo-core}, so that this module need not depend on it.
@@ -19,8 +20,9 @@ public interface NodeProvider {
      * Opens a cluster in this JVM.
      *
      * @param config the settings that all nodes share, not yet checked
+     * @param zones gives the zone for the id of a node; empty for the configured one
      */
-    LocalCluster local(int nodes, DynamoConfig config);
+    LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones);
 
     /**
      * Parses a configuration file.

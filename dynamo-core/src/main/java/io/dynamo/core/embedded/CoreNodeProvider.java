@@ -8,6 +8,7 @@ import io.dynamo.core.config.ConfigFiles;
 import io.dynamo.core.config.NodeSettings;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Opens nodes and local clusters on the system's threads and clocks. */
 public final class CoreNodeProvider implements NodeProvider {
@@ -41,8 +42,8 @@ public final class CoreNodeProvider implements NodeProvider {
     }
 
     @Override
-    public LocalCluster local(int nodes, DynamoConfig config) {
-        return EmbeddedCluster.open(nodes, config);
+    public LocalCluster local(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
+        return EmbeddedCluster.open(nodes, config, zones);
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a whole cluster in one JVM. All transports are bound before the first node starts, so that each node knows the
@@ -41,6 +42,7 @@ final class EmbeddedCluster implements LocalCluster {
     private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
     private final DynamoConfig config;
+    private final UnaryOperator<String> zones;
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<Member> members = new CopyOnWriteArrayList<>();
     // The open engines that no node will close: those in memory, and those of nodes that are about to start.
@@ -48,15 +50,16 @@ final class EmbeddedCluster implements LocalCluster {
     private final Map<String, EmbeddedNode> running = new ConcurrentSkipListMap<>();
     private final Set<String> removed = new ConcurrentSkipListSet<>();
 
-    private EmbeddedCluster(DynamoConfig config) {
+    private EmbeddedCluster(DynamoConfig config, UnaryOperator<String> zones) {
         this.config = config;
+        this.zones = zones;
     }
 
-    static EmbeddedCluster open(int nodes, DynamoConfig config) {
+    static EmbeddedCluster open(int nodes, DynamoConfig config, UnaryOperator<String> zones) {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalArgumentException("nodes = " + nodes + "; allowed: 1 to " + NODES_MAX);
         }
-        EmbeddedCluster cluster = new EmbeddedCluster(config);
+        EmbeddedCluster cluster = new EmbeddedCluster(config, zones);
         try {
             cluster.openAll(nodes);
             return cluster;
@@ -80,7 +83,7 @@ final class EmbeddedCluster implements LocalCluster {
             for (NodeOpener opener : openers) {
                 BoundTransport endpoint = opener.bind();
                 endpoints.add(endpoint);
-                members.add(new Member(opener.settings().nodeId(), endpoint.address(), 1, ""));
+                members.add(member(opener, endpoint));
             }
             startAll(openers, endpoints);
         } catch (RuntimeException | Error e) {
@@ -89,6 +92,11 @@ final class EmbeddedCluster implements LocalCluster {
             throw e;
         }
         running.values().forEach(this::awaitReady);
+    }
+
+    private static Member member(NodeOpener opener, BoundTransport endpoint) {
+        Member self = opener.settings().self();
+        return new Member(self.id(), endpoint.address(), 1, self.zone());
     }
 
     /** Founds a cluster if all directories are empty. Otherwise the nodes with data start first, and admit the others. */
@@ -153,9 +161,10 @@ final class EmbeddedCluster implements LocalCluster {
         return id.charAt(0) - 'a';
     }
 
-    /** Returns the configuration of one node: its own id, port and directory, and everything else shared. */
+    /** Returns the configuration of one node: its own id, zone, port and directory, and everything else shared. */
     private DynamoConfig configOf(String id, int nodes, int number) {
-        DynamoConfig own = config.with("node.id", id);
+        String zone = zones.apply(id);
+        DynamoConfig own = (zone.isEmpty() ? config : config.with("node.zone", zone)).with("node.id", id);
         if (number < members.size() && isInProcess()) {
             own = own.with("node.address", members.get(number).address());
         }
@@ -290,7 +299,7 @@ final class EmbeddedCluster implements LocalCluster {
         String id = String.valueOf((char) ('a' + number));
         NodeOpener opener = NodeOpener.prepare(configOf(id, number + 1, number), network, number + 1);
         BoundTransport endpoint = opener.bind();
-        members.add(new Member(id, endpoint.address(), 1, ""));
+        members.add(member(opener, endpoint));
         EmbeddedNode node = start(opener, endpoint);
         Readiness.awaitAllLinks(node, node.runtime(), READY_LIMIT);
         return node;
