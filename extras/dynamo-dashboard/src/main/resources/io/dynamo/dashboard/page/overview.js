@@ -33,9 +33,9 @@ function show(id, ...children) {
 }
 
 const figure = (text) => h("td", { class: "number" }, text);
-const table = (words, numbers, rows) => h("table", {},
+const table = (words, numbers, ...groups) => h("table", {},
   h("thead", {}, h("tr", {}, words.map((name) => h("th", {}, name)), numbers.map((name) => h("th", { class: "number" }, name)))),
-  h("tbody", {}, rows.map((cells) => h("tr", {}, cells))));
+  groups.map((rows) => h("tbody", {}, rows.map((cells) => h("tr", {}, cells)))));
 const member = (id, isGone = false) => h("span", { class: isGone ? "member gone" : "member", style: `--c:${colour(id)}` }, id);
 const storePage = (name) => `stores/${encodeURIComponent(name)}/`;
 const isOpened = ({ mode }) => mode !== "MODE_UNSPECIFIED";
@@ -47,10 +47,23 @@ function storesOf(nodes) {
   return [...new Map([...all, ...all.filter(isOpened)].map((store) => [store.name, store])).values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function showHeader({ healthy, problems, nodes, membership }, isStale) {
+/** Groups the members by zone, sorted by name. Those without a zone have the name "". */
+function zonesOf({ membership: { members }, silent, states }) {
+  return [...new Set(members.map(({ zone }) => zone))].sort().map((name) => {
+    const own = members.filter(({ zone }) => zone === name);
+    const answering = own.filter(({ id }) => !silent.includes(id)).length;
+    const started = own.filter(({ id }) => states[id] !== "expected");
+    return { name, members: own, answering, isUnreachable: !!name && started.length > 0 && started.every(({ id }) => states[id] === "down") };
+  });
+}
+
+function showHeader(status, isStale) {
+  const { healthy, problems, nodes, membership } = status;
+  const lost = zonesOf(status).filter(({ isUnreachable }) => isUnreachable).map(({ name }) => name);
+  const bad = !lost.length ? count(problems.length, "problem") : lost.length === 1 ? `Zone ${lost} is unreachable` : `Zones ${and(lost)} are unreachable`;
   const good = nodes.length === 1 ? "The node is up" : `All ${nodes.length} nodes are up`;
   byId("health").className = `health ${isStale ? "some" : !healthy ? "bad" : membership.phase !== "PHASE_STABLE" ? "some" : ""}`;
-  show("health", isStale ? "The state of the cluster is unknown" : healthy ? good : count(problems.length, "problem"));
+  show("health", isStale ? "The state of the cluster is unknown" : healthy ? good : bad);
   const store = storesOf(nodes).find(isOpened);
   show("closer", store && h("a", { href: storePage(store.name) }, "Ring, versions and traces"));
 }
@@ -82,13 +95,17 @@ function showFindings({ problems, notes }) {
 function showNodes({ nodes, silent, states, membership }) {
   const figures = ({ keys, storageBytes, heapBytes, heapBytesMax, uptimeMillis, version }) =>
     [number(keys), size(storageBytes), `${size(heapBytes)} of ${size(heapBytesMax)}`, time(uptimeMillis / 1000), version].map(figure);
-  show("nodes", table(["Node", "State", "Address", "Zone"], ["Keys", "Disk", "Heap", "Up for", "Version"], membership.members.map((node) => [
+  const row = (node) => [
     h("th", { scope: "row" }, member(node.id, silent.includes(node.id))),
     h("td", { class: TONES[states[node.id]] ?? "is-bad" }, states[node.id]),
     h("td", { class: "host" }, node.address || "–"),
-    h("td", {}, node.zone || "–"),
     nodes.filter(({ id }) => id === node.id).map(figures)[0] ?? h("td", { class: "unknown", colspan: 5 }, "unknown: it does not answer"),
-  ])));
+  ];
+  const heading = ({ name, members, answering, isUnreachable }) => h("th", { class: "zone", scope: "rowgroup", colspan: 8 }, name ? `Zone ${name} ` : "No zone ",
+    h("span", { class: isUnreachable ? "is-bad" : "muted" }, isUnreachable ? "unreachable" : `${answering} of ${members.length} ${answering === 1 ? "answers" : "answer"}`));
+  const zones = zonesOf({ membership, silent, states });
+  const groups = zones.map((zone) => [...(zones.some(({ name }) => name) ? [heading(zone)] : []), ...zone.members.map(row)]);
+  show("nodes", table(["Node", "State", "Address"], ["Keys", "Disk", "Heap", "Up for", "Version"], ...groups));
 }
 
 function showWaiting({ nodes, silent }) {
