@@ -2,10 +2,12 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.examples.dashboard.control.ClusterFaults.Fault;
+import io.dynamo.examples.dashboard.control.Regions;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.ClientService;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.Transport;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,22 +15,24 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Wraps a transport, and drops, delays or holds its frames according to the cluster's faults. */
+/** Wraps a transport, and drops, delays or holds its frames according to the cluster's faults and regions. */
 final class FaultyTransport implements Transport {
 
     private final Transport inner;
     private final String node;
     private final ClusterFaults faults;
+    private final Regions regions;
     private final ScheduledExecutorService delays = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "dashboard-delays");
         thread.setDaemon(true);
         return thread;
     });
 
-    FaultyTransport(Transport inner, String node, ClusterFaults faults) {
+    FaultyTransport(Transport inner, String node, ClusterFaults faults, Regions regions) {
         this.inner = inner;
         this.node = node;
         this.faults = faults;
+        this.regions = regions;
     }
 
     @Override
@@ -50,12 +54,12 @@ final class FaultyTransport implements Transport {
         if (fault.loss() > 0 && ThreadLocalRandom.current().nextDouble() < fault.loss()) {
             return true;
         }
-        if (fault.delay().isZero()) {
+        Duration delay = fault.delay().plus(regions.delay(node, faults.nodeAt(to)));
+        if (delay.isZero()) {
             return inner.send(to, frame);
         }
         try {
-            var unused =
-                    delays.schedule(() -> inner.send(to, frame), fault.delay().toNanos(), TimeUnit.NANOSECONDS);
+            var unused = delays.schedule(() -> inner.send(to, frame), delay.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (RejectedExecutionException e) {
             return false;

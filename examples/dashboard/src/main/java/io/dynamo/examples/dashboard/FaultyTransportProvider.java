@@ -2,6 +2,7 @@ package io.dynamo.examples.dashboard;
 
 import io.dynamo.api.Plugins;
 import io.dynamo.examples.dashboard.control.ClusterFaults;
+import io.dynamo.examples.dashboard.control.Regions;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.Transport;
 import io.dynamo.spi.TransportProvider;
@@ -35,7 +36,9 @@ public final class FaultyTransportProvider implements TransportProvider {
             config.refuse("faults", "the name of the faults of a cluster in this process");
         }
         ClusterFaults faults = known.orElseGet(ClusterFaults::new);
-        return new FaultyTransport(inner(inner, config, identity, faults), identity.node(), faults);
+        Regions regions =
+                config.declare("regions", "true or false", "false").flag("regions") ? Regions.TWO : Regions.NONE;
+        return new FaultyTransport(inner(inner, config, identity, faults), identity.node(), faults, regions);
     }
 
     private static Transport inner(String name, PluginConfig config, Identity identity, ClusterFaults faults) {

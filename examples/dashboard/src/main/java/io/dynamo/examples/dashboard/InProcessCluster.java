@@ -11,6 +11,7 @@ import io.dynamo.dashboard.backend.WatchedKeys;
 import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.examples.dashboard.control.DemoCluster;
 import io.dynamo.examples.dashboard.control.DemoNode;
+import io.dynamo.examples.dashboard.control.Regions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class InProcessCluster implements DemoCluster {
     private final LocalCluster cluster;
     private final ClusterFaults faults;
     private final String storage;
+    private final Regions regions;
     private final Set<String> ids = new ConcurrentSkipListSet<>();
     private final AtomicInteger started = new AtomicInteger();
     private final List<Consumer<NodeEvent>> listeners = new CopyOnWriteArrayList<>();
@@ -39,10 +41,11 @@ final class InProcessCluster implements DemoCluster {
     private final WatchedKeys watched = new WatchedKeys();
     private final Set<String> leaving = ConcurrentHashMap.newKeySet();
 
-    private InProcessCluster(LocalCluster cluster, ClusterFaults faults, String storage) {
+    private InProcessCluster(LocalCluster cluster, ClusterFaults faults, String storage, Regions regions) {
         this.cluster = cluster;
         this.faults = faults;
         this.storage = storage;
+        this.regions = regions;
         cluster.nodes().forEach(this::begin);
     }
 
@@ -55,8 +58,9 @@ final class InProcessCluster implements DemoCluster {
         ClusterFaults faults = new ClusterFaults();
         try {
             String engine = config.get("storage.engine").orElse(storage);
-            return new InProcessCluster(
-                    DynamoNode.local(nodes, withFaults(withStorage(nodes, config, engine), faults)), faults, engine);
+            Regions regions = Regions.of(config);
+            DynamoConfig shared = withFaults(withStorage(nodes, config, engine), faults);
+            return new InProcessCluster(DynamoNode.local(nodes, shared, regions::zoneOf), faults, engine, regions);
         } catch (RuntimeException e) {
             faults.close();
             throw e;
@@ -67,7 +71,9 @@ final class InProcessCluster implements DemoCluster {
         boolean isInMemory = engine.equals("memory");
         String name = "storage." + engine + (isInMemory ? ".max-bytes" : ".path");
         DynamoConfig chosen = config.with("storage.engine", engine);
-        Object value = isInMemory ? MemoryStorageProvider.defaultOfEach(nodes) : DATA;
+        // A node keeps the zone with which it has joined, so the two layouts cannot share their data.
+        String data = Regions.of(config).equals(Regions.NONE) ? DATA : DATA + "-regions";
+        Object value = isInMemory ? MemoryStorageProvider.defaultOfEach(nodes) : data;
         return config.get(name).isPresent() ? chosen : chosen.with(name, value);
     }
 
@@ -163,6 +169,11 @@ final class InProcessCluster implements DemoCluster {
         cluster.nodes().stream().filter(node -> node.id().equals(id)).forEach(DynamoNode::close);
         kill(id);
         faults.forget(id);
+    }
+
+    @Override
+    public Regions regions() {
+        return regions;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.StorageFailedException;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.examples.dashboard.control.DemoCluster;
+import io.dynamo.examples.dashboard.control.Regions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -39,7 +40,13 @@ public final class Main implements Runnable {
     private boolean isInProcess = true;
     private Optional<String> storage = Optional.empty();
 
-    @Option(names = "--open", order = 5, description = "opens the page in a browser")
+    @Option(
+            names = "--regions",
+            order = 5,
+            description = "two regions of three nodes, with a round trip of 80 ms between them; N = 6, R = W = 2")
+    boolean regions;
+
+    @Option(names = "--open", order = 6, description = "opens the page in a browser")
     boolean open;
 
     @Option(names = "--help", order = 9, usageHelp = true, description = "prints this text")
@@ -74,7 +81,7 @@ public final class Main implements Runnable {
             names = "--storage",
             order = 4,
             paramLabel = "NAME",
-            description = "memory (default), or rocksdb, which keeps its data in data/dashboard")
+            description = "memory (default), or rocksdb, which keeps its data below data/")
     void storage(String value) {
         require(value.matches("memory|rocksdb"), "--storage", value, "memory, rocksdb");
         storage = Optional.of(value);
@@ -132,6 +139,14 @@ public final class Main implements Runnable {
                 "memory",
                 "rocksdb, with --mode processes");
         DynamoConfig config = DynamoConfig.empty().withSystemProperties();
+        if (regions) {
+            boolean hasNodes = spec.commandLine().getParseResult().hasMatchedOption("--nodes");
+            require(!hasNodes || nodes == Regions.NODES, "--nodes", String.valueOf(nodes), "6, with --regions");
+            String zone = config.get("node.zone").orElse("");
+            require(zone.isEmpty(), "-Ddynamo.node.zone", zone, "none, with --regions");
+            nodes = Regions.NODES;
+            config = Regions.configure(config);
+        }
         DemoCluster cluster = isInProcess
                 ? InProcessCluster.open(nodes, storage.orElse("memory"), config)
                 : ProcessCluster.open(nodes, config);
@@ -145,7 +160,7 @@ public final class Main implements Runnable {
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server), "close"));
         String address = "http://localhost:" + server.port() + "/";
-        System.out.println("Dashboard: " + nodes + " nodes in "
+        System.out.println("Dashboard: " + nodes + (regions ? " nodes of two regions in " : " nodes in ")
                 + (isInProcess ? "this process" : "processes of their own") + ", storage "
                 + cluster.description().storage());
         System.out.println("Open " + address + " in a browser; Ctrl-C stops");

@@ -8,6 +8,7 @@ import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.examples.dashboard.control.ClusterFaults;
 import io.dynamo.examples.dashboard.control.DemoCluster;
 import io.dynamo.examples.dashboard.control.DemoNode;
+import io.dynamo.examples.dashboard.control.Regions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -124,7 +125,8 @@ final class ProcessCluster implements DemoCluster {
     }
 
     private void start(String id, DynamoConfig shared) {
-        DynamoConfig own = withSeeds(shared, id)
+        String zone = regions().zoneOf(id);
+        DynamoConfig own = withSeeds(zone.isEmpty() ? shared : shared.with("node.zone", zone), id)
                 .with("node.id", id)
                 .with("transport." + FaultyTransportProvider.NAME + ".port", port(id))
                 .with("storage.rocksdb.path", directory.resolve(id));
@@ -245,6 +247,11 @@ final class ProcessCluster implements DemoCluster {
         processes.remove(id);
         faults.forget(id);
         Directories.delete(directory.resolve(id));
+    }
+
+    @Override
+    public Regions regions() {
+        return Regions.of(config);
     }
 
     @Override

@@ -196,14 +196,16 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Three nodes have no fallback, so two stories are disabled. After a restart the page drops its old state. */
+    /** Three nodes have no fallback, so two stories cannot be played. After a restart the page drops its old state. */
     @Test
     void restartedDashboard_resetsThePage() {
         DashboardServer first = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, first);
-            assertThat(page.locator("#tour option:disabled"))
-                    .hasText(new String[] {"A split cart", "A returning node"});
+            page.selectOption("#tour", "split");
+            assertThat(page.locator("#caption p")).hasText("Needs at least 4 nodes.");
+            page.selectOption("#tour", "repair");
+            assertThat(page.locator("#next")).hasText("Next: Who is up?");
             page.click("#put");
             assertThat(page.locator("#panel .version.live")).hasText("v1");
             int port = first.port();

@@ -34,6 +34,7 @@ class MainTest {
                 "--storage paper | --storage paper; allowed: memory, rocksdb",
                 "--mode threads | --mode threads; allowed: in-process, processes",
                 "--mode processes --storage=memory | --storage memory; allowed: rocksdb, with --mode processes",
+                "--regions --nodes 5 | --nodes 5; allowed: 6, with --regions",
                 "--wrong | Unknown option: '--wrong'",
             })
     void wrongArgument_isNamed_withTheUsage(String line, String message) {

@@ -42,6 +42,25 @@ class RoughUsePageIT extends PageFixture {
     }
 
     @Test
+    void keyAndValue_typedBeforeTheFirstState_stay() {
+        try (BrowserContext context = window(1280, 800)) {
+            Page page = context.newPage();
+            page.route("**/api/cluster", Route::abort);
+            page.navigate("http://127.0.0.1:" + server.port() + "/");
+            assertThat(page.locator("#health")).hasText("The dashboard does not answer.");
+            page.fill("#value", "tea");
+            page.fill("#key", "early");
+            // The page tries again.
+            page.unrouteAll();
+            page.waitForSelector("body[data-ready]");
+
+            assertThat(List.of(page.inputValue("#key"), page.inputValue("#value")))
+                    .containsExactly("early", "tea");
+            assertThat(page.locator(".flag text")).hasText("early");
+        }
+    }
+
+    @Test
     void nodeBehindVerySlowLinks_doesNotKeepThePageFromOpening() {
         try (DashboardServer own = ownCluster();
                 BrowserContext context = window(1280, 800)) {

@@ -15,6 +15,7 @@
     "Each is a virtual node",
     "The cluster needs one more node", "How much has to move", "Only its share", "That is what consistent hashing is for", "The members change one at a time",
     "It copied its partitions before", "Until then the old owners did", "Every node knows the way",
+    "One cart, two shoppers", "Needs two regions",
     "The log says why", "The table shows", "Reset starts the story again",
 
     // Beside the ring.

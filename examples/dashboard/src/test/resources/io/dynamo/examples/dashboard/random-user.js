@@ -16,7 +16,7 @@
     }
   };
 
-  window.fetch = async (url, request) => {
+  window.fetch = async (url, request = {}) => {
     const call = { url, body: request.body && JSON.parse(request.body), since: performance.now() };
     user.calls.push(call);
     user.pending.add(call);

@@ -332,7 +332,7 @@ function renderHealth() {
   const disks = cluster.slowDisks;
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
   const change = changeWords(cluster);
-  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot ask ${and(silent)}` : "", waits].filter(Boolean);
+  const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "copy" : "copies"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are bad" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", silent.length ? `The dashboard cannot ask ${and(silent)}` : "", waits].filter(Boolean);
   $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot ask any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
   $("heal").hidden = !cluster.isDemo || !cluster.isBroken;
@@ -340,7 +340,7 @@ function renderHealth() {
 
 function renderTunables() {
   const { n, r, w } = cluster.config;
-  const limit = { n: Math.min(5, cluster.ids.length), r: n, w: n };
+  const limit = { n: Math.min(ui.regions ? 6 : 5, cluster.ids.length), r: n, w: n };
   const names = { n: "copies of each key", r: "answers a read waits for", w: "copies a write waits for" };
   if (!$("tunables").children.length) {
     $("tunables").append(...["n", "r", "w"].map((name) => {
@@ -500,6 +500,7 @@ const pause = (millis) => new Promise((resolve) => setTimeout(resolve, isStill()
 const ui = {
   cluster,
   get ring() { return ring; },
+  regions: /** @type {any} */ (undefined),
   rumours: /** @type {any} */ (undefined),
   get key() { return page.key; },
   open: openKey,
@@ -573,7 +574,7 @@ function showStore() {
 }
 
 async function start() {
-  $("value").value = JSON.stringify({ item: EXAMPLES[0] });
+  $("value").value ||= JSON.stringify({ item: EXAMPLES[0] });
   try {
     await cluster.connect();
   } catch (e) {
@@ -584,8 +585,9 @@ async function start() {
   }
   // Only the example serves the stories.
   const stories = cluster.isDemo && await import("./stories.js");
+  if (stories) ui.regions = await stories.createRegions({ cluster, attempt, say });
   player = createPlayer($("player"), () => replay(page.last));
-  ring = createRing($("ring"), cluster, { pick: pickKey, open: showMenu, power, cut, inspect }, player);
+  ring = createRing($("ring"), cluster, { pick: pickKey, open: showMenu, power, cut, inspect }, player, ui.regions);
   trace = createTrace($("trace"), inspect);
   members = createMembers($("add"), { cluster, ring, attempt, say, until });
   if (stories) {
@@ -606,6 +608,8 @@ async function start() {
   document.querySelector(".story").hidden = !cluster.isDemo;
   const usualKey = cluster.isDemo ? page.key : cluster.keys.keys().next().value ?? "any-key";
   if (!cluster.isDemo) showStore();
+  // A key that was typed while the page was loading wins over the address, and over a story that would open its own.
+  if ($("key").value.trim()) address.set({ key: $("key").value.trim(), step: "" });
   await followAddress(usualKey);
   address.onChange(() => followAddress(usualKey));
   setInterval(tick, 1000);

@@ -11,11 +11,14 @@ const CROSSES_MAX = 12; // above it they hide each other, and the lines say enou
 const CHIPS_MAX = 3; // at one node; above it they are counted
 const CELL = 0.044; // of a turn, for each partition under the magnifier
 
-/** @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function, inspect: Function}} act @param {any} player */
-export function createRing(root, cluster, act, player) {
-  const layers = Object.fromEntries(["band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
+/**
+ * @param {HTMLElement} root @param {import("./cluster.js").Cluster} cluster @param {{pick: Function, open: Function, power: Function, cut: Function, inspect: Function}} act @param {any} player
+ * @param {any} [regions] places the nodes on a map, and draws it; only the example has one
+ */
+export function createRing(root, cluster, act, player, regions) {
+  const layers = Object.fromEntries(["map", "band", "links", "whispers", "quorum", "lens", "packets"].map((name) => [name, s("g", { class: name })]));
   const list = h("ul", { class: "nodes", "aria-label": "Nodes" });
-  const below = s("svg", { "aria-hidden": "true" }, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
+  const below = s("svg", { "aria-hidden": "true" }, layers.map, layers.band, layers.links, layers.whispers, layers.quorum, layers.lens);
   const above = s("svg", { class: "above", "aria-hidden": "true" }, layers.packets);
   root.append(below, list, above);
   const view = { key: "", next: /** @type {string[] | undefined} */ (undefined), shown: {}, turn: 0, moving: new Set(), about: "", size: geometry(root, cluster.ids) };
@@ -25,7 +28,8 @@ export function createRing(root, cluster, act, player) {
   new ResizeObserver(() => draw()).observe(root);
 
   function draw() {
-    view.size = geometry(root, cluster.ids);
+    view.size = geometry(root, cluster.ids, regions?.turn);
+    if (regions) layers.map.replaceChildren(regions.draw(view.size));
     drawBand();
     drawMarks();
     drawLens();
@@ -109,7 +113,7 @@ export function createRing(root, cluster, act, player) {
     const owners = until(primaries.length) * CELL;
     const afterFlag = (Math.min(view.key.length, 20) * 7.9 + 48) / 2 / (2 * Math.PI * (outer + 7));
     const small = radius < 200;
-    const arcs = [["keeps", Math.max(begin, afterFlag), begin + owners, primaries.length === 1 ? "keeps it" : small ? "keep it" : `these ${["", "", "two", "three", "four", "five"][primaries.length]} keep it`], ["next", begin + owners, begin + steps * CELL, steps * CELL - owners > CELL * 1.5 ? (small ? "next" : "next in line") : ""]];
+    const arcs = [["keeps", Math.max(begin, afterFlag), begin + owners, primaries.length === 1 ? "keeps it" : small ? "keep it" : `these ${["", "", "two", "three", "four", "five", "six"][primaries.length] ?? primaries.length} keep it`], ["next", begin + owners, begin + steps * CELL, steps * CELL - owners > CELL * 1.5 ? (small ? "next" : "next in line") : ""]];
     const words = arcs.filter(([, , , text]) => text).flatMap(([name, from, to, text]) => [
       s("path", { id: `arc-${name}`, d: curve(x, y, outer + 7, +from, +to), fill: "none" }),
       s("text", { class: "arc-text" }, s("textPath", { href: `#arc-${name}`, startOffset: name === "next" ? "50%" : 0, "text-anchor": name === "next" ? "middle" : "start" }, text)),
@@ -182,7 +186,7 @@ export function createRing(root, cluster, act, player) {
     item.querySelector(".chips").replaceChildren(...chips);
     const holds = (own.length ? own.map(({ name }) => name) : chips.map((chip) => chip.textContent)).join(", ");
     const more = cluster.isUnseen(id) ? ", not seen" : holds ? `, holds ${holds}` : "";
-    item.querySelector(".disc").setAttribute("aria-label", `Node ${id}, ${up ? "up" : "down"}${more}`);
+    item.querySelector(".disc").setAttribute("aria-label", `Node ${id}${regions ? ` in ${regions.zoneOf(id)}` : ""}, ${up ? "up" : "down"}${more}`);
     const power = item.querySelector(".power");
     power.textContent = up ? "Kill" : cluster.isPaused(id) ? "Resume" : "Revive";
     power.setAttribute("aria-label", `${power.textContent} ${id}`);
@@ -310,7 +314,7 @@ export function createRing(root, cluster, act, player) {
 
 const few = (versions) => (versions.length > CHIPS_MAX ? [`${versions.length} versions`] : versions.map(({ name }) => name));
 
-function geometry(root, ids) {
+function geometry(root, ids, turn = (id) => ids.indexOf(id) / ids.length) {
   const { width, height } = root.getBoundingClientRect();
   const small = width < 480;
   const side = GAP + LENS + 20;
@@ -320,7 +324,7 @@ function geometry(root, ids) {
   const y = above + radius;
   const disc = ids.length > 8 ? Math.min(radius * 0.112, (Math.PI * 0.74 * radius) / ids.length - 4) : Math.max(21, Math.min(38, radius * 0.112));
   const middle = [x, y - radius * (ids.length > 8 ? 0 : radius < 200 ? 0.11 : 0.05)];
-  const at = (id) => polar(middle[0], middle[1], radius * (ids.length > 8 ? 0.74 : radius < 200 ? 0.55 : 0.6), ids.indexOf(id) / ids.length);
+  const at = (id) => polar(middle[0], middle[1], radius * (ids.length > 8 ? 0.74 : radius < 200 ? 0.55 : 0.6), turn(id));
   return { x, y, radius, disc, middle, at };
 }
 

@@ -69,6 +69,11 @@ public final class ClusterFaults implements AutoCloseable {
         nodes.put(address, node);
     }
 
+    /** Returns the node that listens at an address; empty if it is not known yet. */
+    public String nodeAt(Address address) {
+        return nodes.getOrDefault(address, "");
+    }
+
     /** Sets the listener that is called after each change. */
     public void onChange(Runnable listener) {
         changed = listener;
@@ -135,7 +140,7 @@ public final class ClusterFaults implements AutoCloseable {
         if (paused.isEmpty()) {
             return false;
         }
-        Queue<Runnable> held = paused.getOrDefault(from, paused.get(nodes.getOrDefault(to, "")));
+        Queue<Runnable> held = paused.getOrDefault(from, paused.get(nodeAt(to)));
         if (held != null && held.size() < HELD_MAX) {
             held.add(delivery);
         }
@@ -158,7 +163,7 @@ public final class ClusterFaults implements AutoCloseable {
 
     public Fault get(String from, Address to) {
         // Usually there are no faults.
-        return faults.isEmpty() ? Fault.NONE : get(from, nodes.getOrDefault(to, ""));
+        return faults.isEmpty() ? Fault.NONE : get(from, nodeAt(to));
     }
 
     /** Returns the directions that have a fault. */

@@ -35,6 +35,7 @@ public final class Controls implements AutoCloseable {
         this.members = new MembersApi(backend, watch, log, ring);
         this.workload = new WorkloadApi(writes, chaos);
 
+        routes.add("GET", "/api/regions", call -> call.sendJson(backend.regions()));
         routes.add("GET", "/api/workload", call -> call.sendJson(workload.progress(call)));
         change("PUT", "/api/data/{key}", data::put);
         change("DELETE", "/api/data/{key}", data::delete);

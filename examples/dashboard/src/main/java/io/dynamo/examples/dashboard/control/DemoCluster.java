@@ -46,6 +46,9 @@ public interface DemoCluster extends ClusterBackend {
     /** Stops and forgets a node that has left the cluster. */
     void end(String id);
 
+    /** Returns which node is in which region. */
+    Regions regions();
+
     /** Returns the mutable faults of links and disks. */
     ClusterFaults faults();
 

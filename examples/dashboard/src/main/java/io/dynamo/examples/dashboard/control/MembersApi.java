@@ -81,8 +81,8 @@ final class MembersApi implements AutoCloseable {
     }
 
     private MemberChange arrival() {
-        return MemberChange.join(
-                backend.nextId().orElseThrow(() -> conflict("all node ids from A to Z have been used")));
+        String id = backend.nextId().orElseThrow(() -> conflict("all node ids from A to Z have been used"));
+        return MemberChange.join(id, 1, backend.regions().zoneOf(id));
     }
 
     /** A paused node is removed like a dead one, because it cannot hand over its partitions. */

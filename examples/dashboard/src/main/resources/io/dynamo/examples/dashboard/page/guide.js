@@ -37,7 +37,7 @@ export function createGuide(ui, tours) {
   let played;
   let doing = "";
 
-  /** Everything works, nothing else writes, N, R and W are those of the paper, there are as many nodes as at first, and the story's key has no value. */
+  /** Everything works, nothing else writes, N, R and W are those of the paper (N = 3 in each region), there are as many nodes as at first, and the story's key has no value. */
   async function prepare(tour) {
     const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), PATIENCE);
     ui.via("");
@@ -47,7 +47,7 @@ export function createGuide(ui, tours) {
     await played?.undo?.();
     played = tour;
     for (let missing = cluster.members.initial - cluster.ids.length; missing > 0 && cluster.members.next; missing--) await ui.add();
-    const n = Math.min(3, cluster.ids.length);
+    const n = Math.min(ui.regions ? 6 : 3, cluster.ids.length);
     await cluster.configure({ n, r: Math.min(2, n), w: Math.min(2, n) });
     await settled();
     for (const id of cluster.ids.slice(cluster.members.initial)) await ui.remove(id);
@@ -133,8 +133,8 @@ export function createGuide(ui, tours) {
   }
 
   async function follow() {
-    const tour = tours.find(({ id, lacks }) => id === address.get("story") && !lacks?.());
-    const step = Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour?.steps.length ?? 0);
+    const tour = tours.find(({ id }) => id === address.get("story"));
+    const step = tour?.lacks?.() ? 0 : Math.min(Math.max(0, parseInt(address.get("step")) || 0), tour?.steps.length ?? 0);
     const now = goal ?? at;
     if (!tour || (tour === now.tour && (!address.get("step") || step === now.step))) return;
     const tab = address.get("tab");
@@ -142,8 +142,10 @@ export function createGuide(ui, tours) {
     if (document.getElementById(`tab-${tab}`)) ui.tab(tab);
   }
 
-  /** The next story that this cluster can play. */
-  const following = () => tours.slice(tours.indexOf(at.tour) + 1).find(({ lacks }) => !lacks?.());
+  /** The next story that this cluster can play. The last one is never skipped: it says how to start two regions. */
+  const following = () => tours.slice(tours.indexOf(at.tour) + 1).find((tour) => !tour.lacks?.() || tour === tours.at(-1));
+  /** A story that cannot be played says why, and has no next step. */
+  const coming = () => (!at.step && at.tour.lacks?.() ? undefined : at.tour.steps[at.step]);
 
   function show(what) {
     doing = what;
@@ -152,10 +154,6 @@ export function createGuide(ui, tours) {
 
   function render() {
     const { tour, step } = at;
-    for (const option of $("tour").options) {
-      option.title = tours[option.index].lacks?.() ?? "";
-      option.disabled = !!option.title;
-    }
     const lack = step ? "" : tour.lacks?.();
     const { title, text } = step ? at : tour;
     $("tour").value = (goal ?? at).tour.id;
@@ -163,13 +161,13 @@ export function createGuide(ui, tours) {
     $("caption").replaceChildren(h("h2", {}, title), h("p", {}, (lack || text).split("*").map((part, i) => (i % 2 ? h("dfn", {}, part) : part))));
     $("dots").replaceChildren(...tour.steps.map((_, i) =>
       h("li", { class: i < step ? "done" : "", "aria-current": i === step ? "step" : undefined }, h("span", { class: "visually-hidden" }, `Step ${i + 1}`))));
-    $("next").textContent = doing || tour.steps[step]?.button() || (following() ? `Next: ${following()?.name}` : "Start again");
+    $("next").textContent = doing || coming()?.button() || (following() ? `Next: ${following()?.name}` : "Start again");
     // Truly disabled, a button would lose the focus.
-    for (const [id, isOff] of [["next", goal || lack], ["back", goal || !step]]) $(id).setAttribute("aria-disabled", String(!!isOff));
+    for (const [id, isOff] of [["next", goal], ["back", goal || !step]]) $(id).setAttribute("aria-disabled", String(!!isOff));
   }
 
   const press = (id, run) => { $(id).onclick = () => { if ($(id).getAttribute("aria-disabled") !== "true") run(); }; };
-  press("next", () => (at.step < at.tour.steps.length ? go(at.tour, at.step + 1) : go(following() ?? tours[0], 0)));
+  press("next", () => (coming() ? go(at.tour, at.step + 1) : go(following() ?? tours[0], 0)));
   press("back", () => go(at.tour, at.step - 1));
   press("reset", () => go(at.tour, 0));
   $("tour").append(...tours.map(({ id, name }) => h("option", { value: id }, name)));

@@ -1,6 +1,7 @@
 // @ts-check
 // Stories that do what a person could do with the same buttons. What they say comes from what the nodes have answered.
 import { reconcile } from "./merge.js";
+import { regionsTour } from "./regions.js";
 import { and } from "./requests.js";
 import { rumourTour } from "./rumour.js";
 import { staleRead } from "./stale.js";
@@ -10,7 +11,14 @@ import { whyRingTour } from "./why-ring.js";
 /** @typedef {import("./guide.js").Tour} Tour */
 
 /** @param {any} ui what the page offers @returns {Tour[]} */
-export const createTours = (ui) => [failure, twoVersions, splitCart, staleRead, returningNode, detection, rumourTour, whyRingTour, join].map((create) => create(ui));
+export function createTours(ui) {
+  const others = [failure, twoVersions, ...[splitCart, staleRead, returningNode].map(inOneRegion), detection, rumourTour, whyRingTour, join];
+  return (ui.regions ? [regionsTour, ...others] : [...others, regionsTour]).map((create) => create(ui));
+}
+
+/** Marks a story that is written for three owners and their fallbacks. In two regions, all six nodes are owners. */
+const inOneRegion = (create) => (ui) =>
+  (ui.regions ? { ...create(ui), lacks: () => "Needs N = 3 in one region: start the dashboard without *--regions*." } : create(ui));
 
 const needs = (cluster, count) => () => (cluster.ids.length < count ? `Needs at least ${count} nodes.` : "");
 const nameOf = (write) => write.version?.name ?? "The write";
