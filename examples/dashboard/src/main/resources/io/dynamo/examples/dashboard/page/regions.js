@@ -96,7 +96,7 @@ export function regionsTour(ui) {
         [`Europe goes on: Ada has her answer${took(write)}`, `${waited(write)}Ben has not seen the lamp.`]),
 
       step(() => "Ben adds a pen", () => put(list("book", "pen"), { after, via: entry("us") }), (write) =>
-        [`America goes on too: Ben has his answer${took(write)}`, `${waited(write)}Neither region is the leader, so neither has to stop.`]),
+        [`America goes on too: Ben has his answer${took(write)}`, `${waited(write)}Neither region is the leader.`]),
 
       step(() => "Join the regions", async () => { await press(false); await spread(); }, () => (behind().length
         ? [`${who(behind(), "lacks", "lack")} a write`, "It has not been handed over yet."]
