@@ -13,4 +13,9 @@ interface Machines {
     default String host(String name) {
         return "127.0.0.1";
     }
+
+    /** Returns the host at which the test reaches a process. */
+    default String hostForTest(String name) {
+        return host(name);
+    }
 }

@@ -76,7 +76,7 @@ final class Processes implements Cluster, AutoCloseable {
     void awaitServing(String id) {
         process(id).awaitOutput(DynamoJar.OPEN);
         // A new channel, as the old one may wait long before it connects again.
-        NodeClient old = clients.put(id, new NodeClient(address(id)));
+        NodeClient old = clients.put(id, new NodeClient(machines.hostForTest(id) + ":" + port(id)));
         if (old != null) {
             old.close();
         }
@@ -118,7 +118,7 @@ final class Processes implements Cluster, AutoCloseable {
         return machines.host(name) + ":" + port(name);
     }
 
-    private int port(String name) {
+    int port(String name) {
         return ports.computeIfAbsent(name, ignored -> FreePorts.inARow(1));
     }
 
