@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.core.Cases;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,34 @@ class RebalancingTest {
     private static final int N = 3;
     private static final int PARTITIONS = 256;
     private static final int CASES = Integer.getInteger("rebalancing.cases", 30);
+
+    @Test
+    @Tag("sampled")
+    void regionsOfAnySize_haveEqualNumbersOfCopies_afterJoinsAndLeaves() {
+        Cases.sample(40, random -> {
+            int regions = 2 + random.nextInt(2);
+            int n = regions == 2 ? 6 : 3;
+            List<RingMember> members = new ArrayList<>();
+            for (int i = 0, count = n + random.nextInt(5); i < count; i++) {
+                members.add(new RingMember("first-" + i, 1 + random.nextInt(10), "z" + (i < n ? i % regions : 0)));
+            }
+            Placement placement = Placement.of(members, 32);
+            for (int change = 0; change < 5; change++) {
+                for (int partition = 0; partition < placement.partitions(); partition++) {
+                    List<String> zones = Arrays.stream(placement.preferenceList(partition), 0, n)
+                            .mapToObj(i -> members.get(i).zone())
+                            .toList();
+                    assertThat(zones).allMatch(zone -> Collections.frequency(zones, zone) == n / regions);
+                }
+                if (members.size() > n && random.nextBoolean()) {
+                    members.remove(random.nextInt(n, members.size()));
+                } else {
+                    members.add(new RingMember("new-" + change, 1 + random.nextInt(10), "z" + random.nextInt(regions)));
+                }
+                placement = Rebalancing.of(placement, members, List.of(n));
+            }
+        });
+    }
 
     @Test
     @Tag("sampled")

@@ -57,6 +57,7 @@ final class SimulatedClient {
     private final Map<String, Known> knowledge = new TreeMap<>();
     private long startNanos;
     private int next;
+    private boolean isStopped;
 
     /** The client's last context of a key, and the values that it covers. */
     private record Known(Context context, TreeSet<Integer> values) {
@@ -80,6 +81,11 @@ final class SimulatedClient {
         awaitNext();
     }
 
+    /** Begins no further operation. */
+    void stop() {
+        isStopped = true;
+    }
+
     private void awaitNext() {
         if (!isDone()) {
             long due = startNanos
@@ -90,7 +96,7 @@ final class SimulatedClient {
     }
 
     private void begin() {
-        if (cluster.scheduler().nowNanos() > Plan.LIMIT_NANOS) {
+        if (isStopped || cluster.scheduler().nowNanos() > Plan.LIMIT_NANOS) {
             next = operations.size();
             return;
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +34,9 @@ public final class Simulation {
     private final VirtualCluster cluster;
     private final InvariantChecker checker;
 
-    private Simulation(Plan plan) {
+    Simulation(Plan plan, VirtualCluster cluster) {
         this.plan = plan;
-        this.cluster = new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
+        this.cluster = cluster;
         this.checker = new InvariantChecker(cluster, plan.profile());
     }
 
@@ -80,7 +81,9 @@ public final class Simulation {
 
     static Report run(Plan plan) {
         try {
-            return new Simulation(plan).run();
+            VirtualCluster cluster =
+                    new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
+            return new Simulation(plan, cluster).run(clients -> {});
         } catch (RuntimeException e) {
             LOG.error(
                     "seed {}: the simulation failed with an exception; report it as a bug of the simulator",
@@ -90,7 +93,8 @@ public final class Simulation {
         }
     }
 
-    private Report run() {
+    /** Runs the plan. Once the clients have started, {@code ownSteps} may let time pass and add faults. */
+    Report run(Consumer<List<SimulatedClient>> ownSteps) {
         promise();
         if (!cluster.settle() && isNetworkCalm()) {
             checker.violated("START the cluster did not become ready");
@@ -102,6 +106,7 @@ public final class Simulation {
         }
         clients.forEach(SimulatedClient::start);
         nemesis.start();
+        ownSteps.accept(clients);
         if (!cluster.runUntil(() -> clients.stream().allMatch(SimulatedClient::isDone), RUN_LIMIT)) {
             checker.violated("SLOW the clients were not done after " + RUN_LIMIT);
         }
