@@ -3,11 +3,12 @@ package io.dynamo.transport.grpc;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Changes how many calls a client may have open on a connection, using HTTP/2 settings. Thread: any. */
+/** Changes how many calls or bytes a caller may have in flight on a connection, using HTTP/2 settings. Thread: any. */
 final class CallLimits {
 
     /**
@@ -15,6 +16,9 @@ final class CallLimits {
      * first, and arrive too late.
      */
     static final int CALLS_PER_CONNECTION_MAX = 2_048;
+
+    /** A stream carries at least half its window in each round trip: 20 MB/s at 200 ms. */
+    private static final int MEMBER_WINDOW_BYTES = 8 << 20;
 
     private final Map<Object, Channel> connections = new ConcurrentHashMap<>();
 
@@ -29,18 +33,35 @@ final class CallLimits {
 
     /** Blocks or unblocks new calls on the connection from an address. Open calls continue. */
     void setPaused(Object caller, boolean isPaused) {
+        announce(caller, new Http2Settings().maxConcurrentStreams(isPaused ? 0 : CALLS_PER_CONNECTION_MAX));
+    }
+
+    /** Widens the flow-control window of a member, which may be far away. That of a client bounds its unread calls. */
+    void widen(Object member) {
+        announce(member, new Http2Settings().initialWindowSize(MEMBER_WINDOW_BYTES));
+    }
+
+    private void announce(Object caller, Http2Settings settings) {
         Channel connection = connections.get(caller);
         if (connection != null) {
-            connection.eventLoop().execute(() -> announce(connection, isPaused ? 0 : CALLS_PER_CONNECTION_MAX));
+            connection.eventLoop().execute(() -> write(connection, settings));
         }
     }
 
-    private static void announce(Channel connection, int calls) {
+    private static void write(Channel connection, Http2Settings settings) {
         ChannelHandlerContext context = connection.pipeline().context(Http2ConnectionHandler.class);
-        if (context != null) {
-            var unused = ((Http2ConnectionHandler) context.handler())
-                    .encoder()
-                    .writeSettings(context, new Http2Settings().maxConcurrentStreams(calls), context.newPromise());
+        if (context != null && context.handler() instanceof Http2ConnectionHandler http) {
+            var unused = http.encoder().writeSettings(context, settings, context.newPromise());
+            if (settings.initialWindowSize() != null) {
+                // The setting covers streams. The connection has a window of its own.
+                var flow = http.decoder().flowController();
+                var whole = http.connection().connectionStream();
+                try {
+                    flow.incrementWindowSize(whole, settings.initialWindowSize() - flow.initialWindowSize(whole));
+                } catch (Http2Exception e) {
+                    http.onError(context, true, e);
+                }
+            }
             connection.flush();
         }
     }

@@ -24,7 +24,7 @@ final class Dialer {
 
     /**
      * The flow-control window of each stream: how many bytes may be sent before the receiver has read them. It is
-     * fixed, because gRPC's automatic window costs a ping for each read.
+     * fixed, because gRPC's automatic window costs a ping for each read. {@link CallLimits} widens it for members.
      */
     static final int WINDOW_BYTES = 1 << 20;
 

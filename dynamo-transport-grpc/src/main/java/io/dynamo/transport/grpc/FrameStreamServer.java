@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -27,13 +28,16 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
     private final boolean verifyCertificates;
     private final Receiver receiver;
     private final LogOnce log;
+    private final CallLimits limits;
     private volatile boolean closed;
 
-    FrameStreamServer(Identity identity, boolean verifyCertificates, Receiver receiver, LogOnce log) {
+    FrameStreamServer(
+            Identity identity, boolean verifyCertificates, Receiver receiver, LogOnce log, CallLimits limits) {
         this.identity = identity;
         this.verifyCertificates = verifyCertificates;
         this.receiver = receiver;
         this.log = log;
+        this.limits = limits;
     }
 
     @Override
@@ -43,6 +47,7 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
             refuse(call, FrameStreamService.nodeId(headers), refusal);
             return new ServerCall.Listener<>() {};
         }
+        limits.widen(Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
         call.sendHeaders(FrameStreamService.introduce(identity, FrameStreamService.PROTOCOL));
         // No limit on the number of messages: the flow-control window limits the sender by bytes.
         call.request(Integer.MAX_VALUE);

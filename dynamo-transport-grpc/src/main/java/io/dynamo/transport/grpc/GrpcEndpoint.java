@@ -94,7 +94,7 @@ final class GrpcEndpoint {
         loops = new EventLoops(identity.node(), settings.ioThreads(), credentials::watch);
         clients = new RemoteServices(loops.clients(), loops::answer, loops.callLimits()::setPaused);
         slow = slowThread(identity.node());
-        frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers);
+        frames = new FrameStreamServer(identity, settings.tls().enabled(), receiver, callers, loops.callLimits());
         seedNames = new SeedNames(slow, InetAddress::getAllByName);
         dialer = new Dialer(settings, identity, protocol, loops, credentials, slow);
         server = server();

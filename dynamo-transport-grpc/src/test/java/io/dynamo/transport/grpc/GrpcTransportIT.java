@@ -129,7 +129,7 @@ class GrpcTransportIT {
             released.countDown();
 
             // The bound covers our queue of 16 MiB, the stream's window and gRPC's unwritten buffer.
-            assertThat(accepted).isBetween(16L << 20, 18L << 20);
+            assertThat(accepted).isBetween(16L << 20, 25L << 20);
             long all = accepted;
             Awaitility.await().until(() -> received.get() == all);
         }
