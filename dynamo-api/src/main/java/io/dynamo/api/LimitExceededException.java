@@ -4,7 +4,8 @@ package io.dynamo.api;
  * Thrown when a write would exceed its store's limit of siblings or bytes per key, or is a blind put to a store that
  * refuses them. Nothing was written. A write that reduces the number of siblings is never refused.
  *
- * <p>A remote client also throws it for an answer above {@code client.max-response}.
+ * <p>A remote client also throws it for an answer above {@code client.max-response}. {@link Store#watch} throws it
+ * if too many watches are open.
  */
 public final class LimitExceededException extends DynamoException {
 

@@ -3,6 +3,7 @@ package io.dynamo.api;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -141,6 +142,27 @@ public interface Store<V> {
      *     exception
      */
     BulkWriteResult putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
+
+    /**
+     * Watches a key. The listener gets the current value on the calling thread, before this method returns. Then it gets
+     * newer values, deletes and expiry on a thread of the library: one call at a time, and at most 20 a second. States in
+     * between may be skipped. A write that changes neither values nor expiry causes no call.
+     *
+     * <p><b>The last state always arrives</b>, through any restart, cut or change of members. In a healthy cluster it
+     * takes two round trips. In case a wake-up is lost, the watch also reads every five seconds; each further 2,000
+     * watches of the node or client add five more. Rather than go back to an older state, it reports a {@link
+     * Watch#problem()}, until all members confirm that the newer one is lost.
+     *
+     * <p>The listener may block, and may use the store. If it throws, that is logged and the watch continues. If the
+     * first read fails, this method throws as {@link #get} does.
+     *
+     * @param key 1 byte to 1 KiB as UTF-8
+     * @param options those of {@link #get}, for each read
+     * @return the watch; close it when it is no longer needed
+     * @throws LimitExceededException if the node or client already has 10,000 watches
+     * @throws IllegalArgumentException if the store has {@code clock-truncation}, and so no sessions
+     */
+    Watch watch(String key, Consumer<ReadResult<V>> listener, Option... options);
 
     /** {@return the same store with operations that do not block} */
     AsyncStore<V> async();

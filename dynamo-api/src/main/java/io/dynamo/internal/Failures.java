@@ -6,6 +6,7 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Unwraps and restates the failures of operations. */
@@ -16,6 +17,12 @@ public final class Failures {
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Returns a future that was derived from another, and cancels that one when it is cancelled itself. */
+    public static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
+        var unused = derived.whenComplete((done, failure) -> source.cancel(false));
+        return derived;
     }
 
     /** Returns a failure as one that can be thrown; throws it at once if it is an error. */

@@ -1,5 +1,6 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteResult;
@@ -26,6 +27,12 @@ record ServedStore(Stores stores, ByteStore bytes, String name, Executor answers
     @Override
     public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
         return read(Verb.GET, key, options, () -> bytes.get(key, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
+        CompletableFuture<Context> wait = bytes.awaitChange(key, seen, nanos);
+        return Failures.cancelling(wait, wait.whenCompleteAsync((newer, failure) -> {}, answers));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,8 @@ public final class Stores {
     final NodeRuntime runtime;
     final OperationLimit limit;
     final WriteWindow window;
+    final Watches watches;
+    final BiConsumer<String, Throwable> warn;
     final FailedUpdates failedUpdates = new FailedUpdates();
     volatile boolean isClosed;
 
@@ -46,17 +49,21 @@ public final class Stores {
      * Creates the stores.
      *
      * @param clusterMillis the wall clock of the cluster, for write ids
+     * @param warn logs a warning
      * @param byName opens a store as bytes; throws if it has another mode
      */
     public Stores(
             NodeRuntime runtime,
             OperationLimit limit,
             LongSupplier clusterMillis,
+            BiConsumer<String, Throwable> warn,
             BiFunction<String, StoreMode, ByteStore> byName) {
         this.runtime = runtime;
         this.limit = limit;
         this.clusterMillis = clusterMillis;
         this.byName = byName;
+        this.warn = warn;
+        this.watches = new Watches(runtime);
         this.window = new WriteWindow(runtime::nanoTime, runtime.answers());
         this.random = runtime.random("write-ids");
         this.idCount = random.nextLong();
@@ -102,7 +109,7 @@ public final class Stores {
                 .async();
     }
 
-    /** Notes that the node or client is closed, so that updates stop repeating their writes. */
+    /** Notes that the node or client is closed, so that updates stop repeating their writes and watches end. */
     public void close() {
         isClosed = true;
     }

@@ -36,6 +36,7 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
     private final ThreadPoolExecutor worker;
     private final ThreadPoolExecutor answers;
     private final CallbackThreads callbacks;
+    private final CallbackThreads listeners;
     private volatile Consumer<Throwable> broken = failure ->
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
 
@@ -59,6 +60,7 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
                 named("answer"));
         answers.allowCoreThreadTimeOut(true);
         callbacks = new CallbackThreads("dynamo-" + name + "-callback");
+        listeners = new CallbackThreads("dynamo-" + name + "-listener");
     }
 
     /**
@@ -129,6 +131,11 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
     }
 
     @Override
+    public Executor listeners() {
+        return listeners;
+    }
+
+    @Override
     public Executor answers() {
         return answers;
     }
@@ -162,6 +169,7 @@ public final class SystemRuntime implements NodeRuntime, AutoCloseable {
         worker.allowCoreThreadTimeOut(true);
         answers.setKeepAliveTime(LAST_IDLE_MILLIS, TimeUnit.MILLISECONDS);
         callbacks.close();
+        listeners.close();
     }
 
     private ThreadFactory named(String role) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class TypedReadResult<V> implements ReadResult<V> {
     private final TypedStore<V> store;
     private final String key;
-    private final Siblings read;
+    final Siblings read;
     private volatile @Nullable List<V> decoded;
 
     TypedReadResult(TypedStore<V> store, String key, Siblings read) {

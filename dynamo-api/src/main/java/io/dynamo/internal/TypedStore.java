@@ -12,6 +12,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Store;
+import io.dynamo.api.Watch;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -43,6 +45,7 @@ final class TypedStore<V> implements Store<V> {
     final Reconciler<V> reconciler;
     final UpdateQueue queue = new UpdateQueue();
     final DocumentWriter documents;
+    volatile boolean hasSessions;
     private final AsyncStore<V> async = new Async();
 
     TypedStore(Stores stores, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
@@ -116,6 +119,14 @@ final class TypedStore<V> implements Store<V> {
         required("", options);
         return BulkCall.putAll(this, Objects.requireNonNull(entries, "entries"), options)
                 .block();
+    }
+
+    @Override
+    public Watch watch(String key, Consumer<ReadResult<V>> listener, Option... options) {
+        KeyWatch.Listener<V, ?> typed = listener instanceof KeyWatch.Listener<V, ?> converting
+                ? converting
+                : new KeyWatch.Listener<V, ReadResult<V>>(read -> read, Objects.requireNonNull(listener, "listener"));
+        return new KeyWatch<>(this, required(key, options), typed, options).start();
     }
 
     @Override

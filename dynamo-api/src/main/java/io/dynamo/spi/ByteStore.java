@@ -52,6 +52,17 @@ public interface ByteStore {
     CompletableFuture<CompleteRead> getComplete(String key, long leftNanos);
 
     /**
+     * Waits until an owner of a key has a version that a context lacks (ADR 0059). A wait counts towards no limit of
+     * requests, and cancelling its future frees it. It may miss a change or end early, so read the key after each wait.
+     *
+     * @param seen the context of the last read
+     * @param nanos the longest wait; a watch asks for up to 26 seconds
+     * @return the session for the next read, equal to {@code seen} if there is no news. Never write with it: it covers
+     *     versions that the caller has not read
+     */
+    CompletableFuture<Context> awaitChange(String key, Context seen, long nanos);
+
+    /**
      * Writes or deletes a key.
      *
      * @param options the options of the operation, for its quorum and its trace

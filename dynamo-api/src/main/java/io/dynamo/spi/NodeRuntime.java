@@ -80,6 +80,11 @@ public interface NodeRuntime {
      */
     Executor callbacks();
 
+    /** {@return the executor for the listeners of watches, which may block without delaying callbacks} */
+    default Executor listeners() {
+        return callbacks();
+    }
+
     /**
      * Returns the executor for the library's own work outside the lanes. It runs none of the application's code, which could block it.
      *

@@ -16,13 +16,14 @@ class StoresTest {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         CompletableFuture<Void> answered = new CompletableFuture<>();
         try (SystemRuntime runtime = new SystemRuntime("a")) {
-            Stores stores = new Stores(runtime, new OperationLimit(1, "limit", () -> {}), () -> 0, (name, mode) -> {
-                if (name.equals("Aa")) {
-                    asked.complete(null);
-                    answered.join();
-                }
-                return null;
-            });
+            Stores stores = new Stores(
+                    runtime, new OperationLimit(1, "limit", () -> {}), () -> 0, (text, e) -> {}, (name, mode) -> {
+                        if (name.equals("Aa")) {
+                            asked.complete(null);
+                            answered.join();
+                        }
+                        return null;
+                    });
             CompletableFuture<?> slow = openOnANewThread(stores, "Aa");
             asked.join();
 

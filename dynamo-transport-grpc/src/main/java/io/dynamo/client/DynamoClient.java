@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects an application without a node of its own to a cluster, over gRPC. It offers the same stores as an embedded
@@ -42,6 +43,7 @@ public final class DynamoClient implements Dynamo {
                 connection.runtime(),
                 new OperationLimit(settings.inFlightMax(), "client.in-flight", () -> {}),
                 connection.ring()::nowMillis,
+                LoggerFactory.getLogger("io.dynamo.client")::warn,
                 (name, mode) -> RemoteByteStore.open(connection, name, mode));
         this.admin = new RemoteAdmin(connection);
     }

@@ -1,6 +1,7 @@
 package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteResult;
@@ -96,6 +97,11 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 Duration.ofNanos(leftNanos),
                 !request.getComplete());
         return connection.read(get, store, key, GetResponse::getRing);
+    }
+
+    @Override
+    public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
+        return connection.runtime().delay(nanos).thenApply(over -> seen);
     }
 
     @Override

@@ -40,7 +40,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The contract of a store, on an embedded node and on a remote client. */
-abstract class StoreContract extends ScanContract {
+abstract class StoreContract extends WatchContract {
     private static final Reconciler<String> LONGER = (one, other) -> one.length() >= other.length() ? one : other;
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Option BRIEFLY = Option.timeout(Duration.ofSeconds(1));

@@ -161,6 +161,7 @@ final class ReplicaCodec {
         get.repeated()
                 .ifPresent(id ->
                         out.setRepeated(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
+        get.newerThan().ifPresent(seen -> out.setNewerThan(wrap(seen)));
         return out;
     }
 
@@ -168,7 +169,8 @@ final class ReplicaCodec {
         return new GetReplicaRequest(
                 in.getStore(),
                 in.getKey().toByteArray(),
-                in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty());
+                in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
+                in.hasNewerThan() ? Optional.of(context(in.getNewerThan())) : Optional.empty());
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {

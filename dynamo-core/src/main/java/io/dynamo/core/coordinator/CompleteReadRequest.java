@@ -13,7 +13,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +76,7 @@ final class CompleteReadRequest extends PendingRequest {
             if (member.isSelf()) {
                 coordinator.replica().read(key, (set, failure) -> take(member, set, failure));
             } else {
-                send(member, new GetReplicaRequest(key.store(), key.key(), Optional.empty()));
+                send(member, new GetReplicaRequest(key.store(), key.key()));
             }
         }
     }

@@ -109,7 +109,7 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated));
+        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -145,6 +146,21 @@ final class NodeByteStore implements ByteStore {
                         .filter(Objects::nonNull)
                         .map(Slice::bytes))
                 .orElse(null);
+    }
+
+    @Override
+    public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
+        byte[] keyBytes = bytes(key);
+        String scope = scope(store, node.stores().generation(store));
+        ContextTokens.Seen known = tokens.open(seen, scope, keyBytes);
+        CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos);
+        return Failures.cancelling(wait, wait.thenApply(news -> {
+            // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
+            long timestamp = news.covers(known.causal())
+                    ? HybridClock.at(node.runtime().wallMicros())
+                    : known.highestTimestamp();
+            return news.isEmpty() ? seen : tokens.context(scope, keyBytes, news.join(known.causal()), timestamp);
+        }));
     }
 
     @Override

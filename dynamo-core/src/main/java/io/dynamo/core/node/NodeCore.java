@@ -36,6 +36,7 @@ import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.StopReason;
+import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.AdminProtocol.AskRequest;
@@ -207,6 +208,24 @@ public final class NodeCore {
                 Outcome.NOT_APPLIED,
                 () -> lane.coordinator().get(policy, placed, plan, result));
         return result;
+    }
+
+    /** Waits for a version that a context lacks. Returns an owner's context, or an empty one if there is no news. */
+    public CompletableFuture<CausalContext> awaitChange(String store, byte[] key, CausalContext seen, long nanos) {
+        StoredKey placed = place(store, key);
+        CompletableFuture<CausalContext> result = new CompletableFuture<>();
+        NodeLane lane = lanes.of(placed.partition());
+        lane.lane().executeOwn(() -> {
+            if (isOpen(result)) {
+                lane.waits().await(placed, seen, nanos, result);
+            }
+        });
+        return result;
+    }
+
+    /** Returns the number of waits that this node holds, for its own watches and those of clients and other nodes. */
+    public int waitCount() {
+        return lanes.waitCount.get();
     }
 
     /** Reads a key from every member. */

@@ -1,6 +1,7 @@
 package io.dynamo.core.node;
 
 import io.dynamo.core.antientropy.AntiEntropy;
+import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.peer.LaneRouting;
@@ -16,6 +17,7 @@ import io.dynamo.core.tombstone.PurgeLane;
  *
  * @param data this node's data of these partitions
  * @param coordinator coordinates client requests
+ * @param waits holds the waits of watches
  * @param handoff delivers hints and missed writes
  * @param handlers serve requests of other nodes
  * @param antiEntropy compares partitions with their other owners
@@ -27,6 +29,7 @@ record NodeLane(
         LaneRouting routing,
         LaneData data,
         Coordinator coordinator,
+        ChangeWaits waits,
         Handoff handoff,
         RequestHandlers handlers,
         AntiEntropy antiEntropy,

@@ -7,6 +7,7 @@ import io.dynamo.core.admission.BackgroundThrottle;
 import io.dynamo.core.antientropy.AntiEntropy;
 import io.dynamo.core.antientropy.RedundancyCheck;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PutPace;
 import io.dynamo.core.datadir.PurgeProgress;
@@ -69,6 +70,7 @@ final class NodeLanes implements Lanes {
     private static final long DRAIN_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    final AtomicInteger waitCount = new AtomicInteger();
     private final NodeServices node;
     private final Links links;
     private final StorePolicies policies;
@@ -145,11 +147,13 @@ final class NodeLanes implements Lanes {
                         (key, beforeNanos) -> antiEntropy.isComparing(key.partition(), beforeNanos)));
         data.handoffs().whenInDoubt(() -> lane.executeLater(() -> recountHints(lanes.get(number))));
         RequestHandlers handlers = new RequestHandlers();
-        new ReplicaRequestHandler(services, data.handoffs(), coordinator).register(handlers);
+        ChangeWaits waits = new ChangeWaits(services, waitCount);
+        replica.onCommit(waits::committed);
+        new ReplicaRequestHandler(services, data.handoffs(), coordinator, waits).register(handlers);
         antiEntropy.register(handlers);
         purge.register(handlers);
         OwnedPartitions owned = new OwnedPartitions(antiEntropy, purge);
-        return new NodeLane(services, routing, data, coordinator, handoff, handlers, antiEntropy, purge, owned);
+        return new NodeLane(services, routing, data, coordinator, waits, handoff, handlers, antiEntropy, purge, owned);
     }
 
     HintQuota hints() {
@@ -439,6 +443,7 @@ final class NodeLanes implements Lanes {
             lane.handoff().close();
             lane.antiEntropy().close();
             lane.purge().close();
+            lane.waits().close();
             pending.addAndGet(lane.requests().size());
             counted.run();
         });

@@ -9,6 +9,7 @@ import io.dynamo.api.StorageFailedException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
+import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.WritePlan;
@@ -67,6 +68,7 @@ final class ReplicaRequestHandler {
     private final Replica replica;
     private final PendingHandoffs handoffs;
     private final Coordinator coordinator;
+    private final ChangeWaits waits;
     private final ReplicaLookup owners;
     private final LaneServices services;
     // Forwarded writes that are pending or were refused. The network may deliver a request twice. If the first copy was
@@ -84,10 +86,11 @@ final class ReplicaRequestHandler {
         }
     }
 
-    ReplicaRequestHandler(LaneServices services, PendingHandoffs handoffs, Coordinator coordinator) {
+    ReplicaRequestHandler(LaneServices services, PendingHandoffs handoffs, Coordinator coordinator, ChangeWaits waits) {
         this.replica = services.replica();
         this.handoffs = handoffs;
         this.coordinator = coordinator;
+        this.waits = waits;
         this.owners = services.owners();
         this.services = services;
     }
@@ -124,6 +127,10 @@ final class ReplicaRequestHandler {
     }
 
     private void get(Caller caller, StoredKey key, GetReplicaRequest request) {
+        if (request.newerThan().isPresent()) {
+            waits.serve(caller, key, request.newerThan().get());
+            return;
+        }
         if (rejectsRead(caller, key.store(), key.partition())) {
             return;
         }

@@ -43,7 +43,12 @@ final class PendingRequestTable {
     void add(PendingRequest request) {
         int slot = freeCount > 0 ? free[--freeCount] : nextSlot();
         slots[slot] = request;
-        request.id = ++sequence << SLOT_BITS + LANE_BITS | (long) slot << LANE_BITS | lane;
+        request.id = nextId() | (long) slot << LANE_BITS;
+    }
+
+    /** Returns an id that no request has. */
+    long nextId() {
+        return ++sequence << SLOT_BITS + LANE_BITS | lane;
     }
 
     @Nullable

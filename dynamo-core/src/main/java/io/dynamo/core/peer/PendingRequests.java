@@ -4,6 +4,8 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.Message;
 import io.dynamo.spi.NodeRuntime;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -19,6 +21,7 @@ public final class PendingRequests {
     private final Lane lane;
     private final int number;
     private final PendingRequestTable table;
+    private final Map<Long, Consumer<Message.Response>> listeners = new LinkedHashMap<>();
     private long armedNanos = Long.MAX_VALUE;
 
     /**
@@ -70,7 +73,20 @@ public final class PendingRequests {
         PendingRequest request = table.find(id);
         if (request != null) {
             request.onResponse(from, response);
+        } else if (!listeners.isEmpty()) {
+            listeners.getOrDefault(id, late -> {}).accept(response);
         }
+    }
+
+    /** Returns an id for a long wait. It takes no slot, as every timer of the lane visits all slots. */
+    public long listen(Consumer<Message.Response> listener) {
+        long id = table.nextId();
+        listeners.put(id, listener);
+        return id;
+    }
+
+    public void stopListening(long id) {
+        listeners.remove(id);
     }
 
     /**

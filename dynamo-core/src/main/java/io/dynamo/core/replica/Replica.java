@@ -52,6 +52,7 @@ public final class Replica {
     private final RecordEvents events;
     private CommitParticipant[] participants = {};
     private PurgeFilter purged = PurgeFilter.NONE;
+    private Consumer<StoredKey> committed = key -> {};
     private @Nullable CommitBatch open;
 
     /**
@@ -88,6 +89,11 @@ public final class Replica {
     public void join(PurgeFilter filter, CommitParticipant... all) {
         purged = filter;
         participants = all.clone();
+    }
+
+    /** Sets the action for each key of a successful commit. Call it before the first task of the lane. */
+    public void onCommit(Consumer<StoredKey> action) {
+        committed = action;
     }
 
     /**
@@ -360,6 +366,7 @@ public final class Replica {
         batch.waiting.forEach(waiting -> waiting.accept(failure));
         if (failure == null) {
             events.committed(batch, this);
+            batch.keys.forEach(committed);
         }
     }
 

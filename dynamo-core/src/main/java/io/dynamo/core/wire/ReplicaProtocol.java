@@ -19,14 +19,17 @@ public final class ReplicaProtocol {
      *
      * @param key the application's key
      * @param repeated the write that the coordinator mints unless it was minted before; empty for a plain read
+     * @param newerThan makes it a wait: the replica answers when it has a version that this context lacks, with its own
+     *     context and no versions. It replaces a wait with the same request id
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record GetReplicaRequest(String store, byte[] key, Optional<WriteId> repeated)
+    public record GetReplicaRequest(
+            String store, byte[] key, Optional<WriteId> repeated, Optional<CausalContext> newerThan)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty());
+            this(store, key, Optional.empty(), Optional.empty());
         }
     }
 

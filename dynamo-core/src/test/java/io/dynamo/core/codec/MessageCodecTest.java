@@ -212,7 +212,8 @@ class MessageCodecTest {
 
     private static List<Message> ofRepeatedWrites() {
         return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID)), new GetReplicaResponse(SET, Optional.of(DOT)));
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), Optional.empty()),
+                new GetReplicaResponse(SET, Optional.of(DOT)));
     }
 
     private static List<Message> ofWhatHeals() {

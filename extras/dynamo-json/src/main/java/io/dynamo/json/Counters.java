@@ -3,12 +3,15 @@ package io.dynamo.json;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
+import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -89,6 +92,12 @@ public final class Counters {
     /** Deletes a counter. A concurrent add keeps only its own amount. */
     public void delete(String key, Option... options) {
         records.delete(key, options);
+    }
+
+    /** Passes the current total to a listener, and then newer ones; see {@link Records#watch}. */
+    public Watch watch(String key, LongConsumer listener, Option... options) {
+        Objects.requireNonNull(listener, "listener");
+        return records.watch(key, counter -> listener.accept(total(counter)), options);
     }
 
     /** {@return the same counters with operations that do not block} */

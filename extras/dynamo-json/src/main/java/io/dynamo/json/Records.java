@@ -5,11 +5,14 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.KeyWatch;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -128,6 +131,18 @@ public final class Records<R extends Record> {
      */
     public Map<String, R> getAll(Collection<String> keys, Option... options) {
         return mapper.read(keys, store.getAll(keys, options));
+    }
+
+    /**
+     * Passes the current record to a listener, and then newer ones; see {@link Store#watch}. A later value that does
+     * not fit the class is skipped, and reported by {@link Watch#problem()}.
+     *
+     * @param listener gets what {@link #get} would return. It may get an equal record again, for example after a change
+     *     of a field that the class does not declare
+     */
+    public Watch watch(String key, Consumer<Optional<R>> listener, Option... options) {
+        Objects.requireNonNull(listener, "listener");
+        return store.watch(key, new KeyWatch.Listener<>(read -> mapper.read(key, read), listener), options);
     }
 
     /** {@return the same records with operations that do not block} */

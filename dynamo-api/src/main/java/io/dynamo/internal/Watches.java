@@ -1,0 +1,84 @@
+package io.dynamo.internal;
+
+import io.dynamo.api.LimitExceededException;
+import io.dynamo.spi.NodeRuntime;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Limits the watches of one node or client, and paces their reads so that requests keep their room. Thread: any. */
+final class Watches {
+    private static final int OPEN_MAX = 10_000;
+    private static final int RETRIES_PER_SECOND_MAX = 2_000;
+    private static final int RETRIES_PER_POLL = 5;
+
+    /** Half of the fewest calls that a node admits. */
+    private static final int TURNS_MAX = 8;
+
+    /** A slower read gives up its turn, so that a distant or dead owner does not delay the watches of other keys. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final NodeRuntime runtime;
+    private final Queue<Runnable> queued = new ArrayDeque<>();
+    private int open;
+    private int turns;
+    private long phase;
+
+    Watches(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** Counts a new watch, and returns its phase for {@link #untilPollNanos}. */
+    synchronized long enter(String name) {
+        if (open == OPEN_MAX) {
+            throw new LimitExceededException(name + ": a node or client may have " + OPEN_MAX
+                    + " watches open: close some, or share one watch among the users of a key");
+        }
+        open++;
+        // Any large odd step scatters the phases.
+        phase += 0x9E3779B97F4A7C15L;
+        return phase >> 2;
+    }
+
+    synchronized void leave() {
+        open--;
+    }
+
+    /** Returns the pause after a failure: one second for each 2,000 watches. */
+    synchronized long retryNanos() {
+        return TimeUnit.SECONDS.toNanos(1 + (open - 1) / RETRIES_PER_SECOND_MAX);
+    }
+
+    /** Returns the time until a watch reads without a wake-up. Watches that wake together still poll apart. */
+    long untilPollNanos(long ownPhase) {
+        long periodNanos = RETRIES_PER_POLL * retryNanos();
+        // The margin keeps a wait that has ended slightly early from being followed by a tiny one.
+        return TURN_NANOS + Math.floorMod(ownPhase - runtime.nanoTime() - TURN_NANOS, periodNanos);
+    }
+
+    /** Starts a read when it is its turn, in order of arrival. */
+    synchronized void inTurn(Supplier<CompletableFuture<?>> read) {
+        queued.add(() -> {
+            CompletableFuture<?> turn = read.get().copy();
+            NodeRuntime.Cancellable timer = runtime.schedule(TURN_NANOS, () -> turn.complete(null));
+            var unused = turn.whenComplete((done, failure) -> {
+                timer.cancel();
+                passTurn();
+            });
+        });
+        if (turns < TURNS_MAX) {
+            turns++;
+            passTurn();
+        }
+    }
+
+    private synchronized void passTurn() {
+        if (queued.isEmpty()) {
+            turns--;
+        } else {
+            runtime.answers().execute(queued.remove());
+        }
+    }
+}
