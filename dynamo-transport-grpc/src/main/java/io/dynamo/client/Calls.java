@@ -6,6 +6,7 @@ import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.spi.Address;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one call to one node: on its {@link CallStream} if it is a get, put or delete, else as a unary call. Thread: any. */
+/** Makes one call to one node: on its {@link CallStream} if it is a get, put, delete or wait, else as a unary call. Thread: any. */
 final class Calls {
 
     /**
@@ -75,6 +76,8 @@ final class Calls {
             return Call.newBuilder().setGet(get);
         } else if (request instanceof PutRequest put) {
             return Call.newBuilder().setPut(put);
+        } else if (request instanceof WaitRequest wait) {
+            return Call.newBuilder().setWait(wait);
         }
         return request instanceof DeleteRequest delete ? Call.newBuilder().setDelete(delete) : null;
     }

@@ -1,8 +1,10 @@
 package io.dynamo.client;
 
+import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
+import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.internal.CallerTimeout;
 import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
@@ -104,6 +106,14 @@ final class Connection {
     <Q, A> CompletableFuture<A> read(
             FailoverCall.Operation<Q, A> operation, String store, String key, ToLongFunction<A> ringOf) {
         return ask(operation, ring.nodesFor(store, key, true), false, ringOf);
+    }
+
+    /** Waits at the first node of a key's preference list, which hears of a write first. */
+    CompletableFuture<Context> awaitChange(WaitRequest request) {
+        return WaitCall.start(
+                calls,
+                ring.nodesFor(request.getStore(), request.getKey(), false).get(0),
+                request);
     }
 
     /** Sends a request to any node. */

@@ -19,6 +19,7 @@ import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
+import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.admin.MembershipMapper;
@@ -29,6 +30,7 @@ import io.grpc.MethodDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,7 +103,13 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
 
     @Override
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
-        return connection.runtime().delay(nanos).thenApply(over -> seen);
+        return connection.awaitChange(WaitRequest.newBuilder()
+                .setCluster(connection.ring().cluster())
+                .setStore(store)
+                .setKey(key)
+                .setContext(ByteString.copyFrom(seen.toBytes()))
+                .setTimeoutMillis(Math.toIntExact(1 + TimeUnit.NANOSECONDS.toMillis(nanos)))
+                .build());
     }
 
     @Override

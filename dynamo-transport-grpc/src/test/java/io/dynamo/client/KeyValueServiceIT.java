@@ -26,6 +26,8 @@ import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
@@ -37,6 +39,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -96,6 +99,31 @@ class KeyValueServiceIT {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> assertThat(said(e).getKind()).isEqualTo(Failure.Kind.KIND_CONTEXT));
+    }
+
+    @Test
+    void wait_endsWithTheNextVersion_orWithItsOwnContext() throws Exception {
+        GetResponse before = get("awaited");
+        WaitRequest.Builder wait =
+                WaitRequest.newBuilder().setStore("s").setKey("awaited").setContext(before.getContext());
+        Future<WaitResponse> woken = KeyValueGrpc.newFutureStub(channelToB).wait(wait.build());
+
+        assertThat(b.wait(wait.setTimeoutMillis(20).build()).getContext()).isEqualTo(before.getContext());
+        a.put(put("awaited", "one", seen(before)).build());
+
+        ByteString news = woken.get().getContext();
+        assertThat(news).isNotEqualTo(before.getContext());
+        ReadOptions session = ReadOptions.newBuilder().setR(1).setSession(news).build();
+        assertThat(texts(b.get(GetRequest.newBuilder()
+                        .setStore("s")
+                        .setKey("awaited")
+                        .setOptions(session)
+                        .build())))
+                .containsExactly("one");
+        assertThatThrownBy(() -> b.wait(wait.setKey("another").build()))
+                .hasMessageContaining("not valid for s/another");
+        assertThatThrownBy(() -> b.wait(wait.clearContext().build())).hasMessageContaining("context of a get");
+        assertThatThrownBy(() -> b.wait(wait.setCluster("other").build())).hasMessageContaining("belongs to cluster");
     }
 
     @Test

@@ -18,6 +18,8 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Value;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.client.service.CallsService;
 import io.dynamo.proto.StoreSettings;
@@ -238,6 +240,11 @@ final class ScriptedNode {
             } else if (!fails(told, observer)) {
                 answer(observer);
             }
+        }
+
+        @Override
+        public void wait(WaitRequest request, StreamObserver<WaitResponse> observer) {
+            asked.incrementAndGet();
         }
 
         private void answer(StreamObserver<GetResponse> observer) {

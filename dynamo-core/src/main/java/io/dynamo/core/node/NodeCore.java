@@ -216,7 +216,8 @@ public final class NodeCore {
         CompletableFuture<CausalContext> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         lane.lane().executeOwn(() -> {
-            if (isOpen(result)) {
+            // A cancelled wait counts towards no limit, so a flood of them must not cost reads.
+            if (!result.isCancelled() && isOpen(result)) {
                 lane.waits().await(placed, seen, nanos, result);
             }
         });

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 /** A call, unary or in a stream, that passes the {@link Admission}. Thread: created in the call's context; then any. */
 abstract class AdmittedCall implements Admission.Call {
 
-    private static final Context.Key<Object> CONNECTION = Context.key("the caller's address");
+    static final Context.Key<Object> CONNECTION = Context.key("the caller's address");
 
     /** Well below the time for which a node accepts the id of a write. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /** What gRPC holds for an open call, besides its request. */
-    private static final int CALL_BYTES = 2 << 10;
+    static final int CALL_BYTES = 2 << 10;
 
     private final Admission admission;
     private final Executor loop;

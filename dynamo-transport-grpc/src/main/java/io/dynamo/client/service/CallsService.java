@@ -10,6 +10,7 @@ import io.dynamo.client.proto.CallsGrpc;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.Reply;
+import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.Attributes;
@@ -25,8 +26,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the stream of one {@code DynamoClient} (ADR 0055). Each call in it takes the same path as a unary call:
@@ -133,8 +136,16 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             case GET -> serve(call, nowNanos, KeyValueGrpc.getGetMethod(), call.getGet(), keyValue::get);
             case PUT -> serve(call, nowNanos, KeyValueGrpc.getPutMethod(), call.getPut(), keyValue::put);
             case DELETE -> serve(call, nowNanos, KeyValueGrpc.getDeleteMethod(), call.getDelete(), keyValue::delete);
-            case CANCEL -> running.remove(call.getId());
+            case WAIT -> serve(call, nowNanos, KeyValueGrpc.getWaitMethod(), call.getWait(), keyValue::wait);
+            case CANCEL -> cancel(call.getId());
             case REQUEST_NOT_SET -> reply(failure(call.getId(), Status.UNIMPLEMENTED.asRuntimeException()));
+        }
+    }
+
+    private void cancel(Long id) {
+        Streamed<?> call = running.remove(id);
+        if (call != null && call.work != null) {
+            call.work.cancel(false);
         }
     }
 
@@ -163,6 +174,10 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
         /** The client's remaining timeout when the call was read. */
         final long leftNanos;
 
+        /** Cancelled together with the call. Only waits have it. */
+        @Nullable
+        Future<?> work;
+
         private Streamed(long id, long leftNanos) {
             this.id = id;
             this.leftNanos = leftNanos;
@@ -179,8 +194,14 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
         @Override
         public void onNext(A response) {
             Reply.Builder reply = Reply.newBuilder().setId(id);
-            answer((response instanceof GetResponse get ? reply.setGet(get) : reply.setWrite((WriteResponse) response))
-                    .build());
+            if (response instanceof GetResponse get) {
+                reply.setGet(get);
+            } else if (response instanceof WaitResponse wait) {
+                reply.setWait(wait);
+            } else {
+                reply.setWrite((WriteResponse) response);
+            }
+            answer(reply.build());
         }
 
         @Override
@@ -272,7 +293,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     @Override
     public synchronized void onCancel() {
         isEnded = true;
-        running.clear();
+        running.keySet().forEach(this::cancel);
     }
 
     private synchronized void end(StatusRuntimeException why) {

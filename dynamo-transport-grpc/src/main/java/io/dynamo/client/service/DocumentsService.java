@@ -74,7 +74,10 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
             ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
             RequestOptions options =
                     OptionMapper.options(Verb.GET, request.getOptions()).build();
-            return store.get(request.getKey(), options, call.leftNanos(store.timeoutNanos(options, false)))
+            long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
+            return (request.getComplete()
+                            ? store.getComplete(request.getKey(), leftNanos).thenApply(ByteStore.CompleteRead::siblings)
+                            : store.get(request.getKey(), options, leftNanos))
                     .thenApplyAsync(this::merged, rendering);
         });
     }
@@ -86,6 +89,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
         return GetDocumentResponse.newBuilder()
                 .setJson(document.map(json::show).orElse(""))
                 .setContext(ByteString.copyFrom(read.context().toBytes()))
+                .setSessionExpired(read.sessionExpired())
                 .build();
     }
 

@@ -20,6 +20,8 @@ import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
@@ -76,6 +78,11 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             return store.get(request.getKey(), options, leftNanos)
                     .thenApply(read -> ApiMapper.siblings(read, node.ringDigest()));
         });
+    }
+
+    @Override
+    public void wait(WaitRequest request, StreamObserver<WaitResponse> answer) {
+        services.waits().serve(request, answer);
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class RemoteServices {
 
     private final Executor loop;
     private final Admission admission;
+    private final ClientWaits waits = new ClientWaits(this, Runtime.getRuntime().maxMemory() / ClientWaits.HEAP_PARTS);
     private volatile @Nullable ClientService service;
 
     /**
@@ -128,14 +129,7 @@ public final class RemoteServices {
         admission.offer(new AdmittedCall(admission, loop, request, timeoutMillis, answer) {
             @Override
             CompletionStage<?> serve() {
-                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        answer.onNext(done);
-                        answer.onCompleted();
-                    } else {
-                        answer.onError(ErrorMapper.ofRead(failure));
-                    }
-                });
+                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> reply(answer, done, failure));
             }
 
             @Override
@@ -144,6 +138,20 @@ public final class RemoteServices {
                 answer.onError(ErrorMapper.notBegun());
             }
         });
+    }
+
+    /** Ends a call that has no write id. */
+    static <A> void reply(StreamObserver<A> answer, A done, @Nullable Throwable failure) {
+        if (failure == null) {
+            answer.onNext(done);
+            answer.onCompleted();
+        } else {
+            answer.onError(ErrorMapper.ofRead(failure));
+        }
+    }
+
+    ClientWaits waits() {
+        return waits;
     }
 
     Executor loop() {

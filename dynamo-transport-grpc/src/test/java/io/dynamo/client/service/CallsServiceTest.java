@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,17 @@ class CallsServiceTest {
 
         service.onCancel();
         assertThat(gets).extracting(CallsService.Streamed::isCancelled).containsExactly(true, true);
+    }
+
+    @Test
+    void cancel_andTheEndOfTheStream_cancelTheWorkOfACall() {
+        receive(get(1), get(2));
+        gets.forEach(call -> call.work = new CompletableFuture<>());
+
+        receive(Call.newBuilder().setId(1).setCancel(true));
+        assertThat(gets).extracting(call -> call.work.isCancelled()).containsExactly(true, false);
+        service.onCancel();
+        assertThat(gets).allMatch(call -> call.work.isCancelled());
     }
 
     private static Call.Builder get(long id) {

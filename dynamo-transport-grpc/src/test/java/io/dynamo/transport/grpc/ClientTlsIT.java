@@ -15,12 +15,18 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.client.mapping.CallProtocol;
+import io.dynamo.client.proto.Call;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.Reply;
+import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Events;
 import io.dynamo.proto.AdminRequest.Subtree;
 import io.dynamo.testkit.Certificates;
 import io.dynamo.testkit.FreePorts;
+import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -30,6 +36,7 @@ import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -157,6 +164,60 @@ class ClientTlsIT {
     }
 
     @Test
+    void wait_aloneOrInAStream_needsTheRightToRead() throws Exception {
+        Path trust = Certificates.trust(folder.resolve("trust"), node, shop);
+        int port = FreePorts.inARow(1);
+        DynamoConfig config = node(port, node, trust)
+                .with("transport.grpc.access.shop-client.read.0", "prices")
+                .with("transport.grpc.access.shop-client.write.0", "carts");
+        ManagedChannel channel = channel(port, shop, trust);
+        try (DynamoNode open = DynamoNode.open(config);
+                DynamoClient asShop = DynamoClient.connect(client(port, shop, trust))) {
+            WaitRequest allowed = waitAfterAPut(open, "prices");
+            WaitRequest denied = waitAfterAPut(open, "carts");
+
+            assertThat(KeyValueGrpc.newBlockingStub(channel).wait(allowed).getContext())
+                    .isNotEmpty();
+            assertThat(streamed(channel, allowed).hasWait()).isTrue();
+            assertThatThrownBy(() -> KeyValueGrpc.newBlockingStub(channel).wait(denied))
+                    .hasMessageContaining("to read store carts");
+            assertThat(streamed(channel, denied).getFailure().getMessage()).contains("to read store carts");
+            assertThatThrownBy(() -> texts(asShop, "carts").watch("k", read -> {}))
+                    .isInstanceOf(SecurityException.class);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static WaitRequest waitAfterAPut(DynamoNode open, String store) {
+        Context seen = open.store(store, Codec.utf8(), Reconciler.siblings())
+                .put("k", "v", Context.none())
+                .context();
+        return WaitRequest.newBuilder()
+                .setStore(store)
+                .setKey("k")
+                .setContext(ByteString.copyFrom(seen.toBytes()))
+                .setTimeoutMillis(1)
+                .build();
+    }
+
+    private static Reply streamed(ManagedChannel channel, WaitRequest wait) throws Exception {
+        FrameBatch batch = new FrameBatch();
+        batch.add(Call.newBuilder().setWait(wait).build().toByteArray());
+        var stream = ClientCalls.blockingBidiStreamingCall(channel, CallProtocol.MULTIPLEX, CallOptions.DEFAULT);
+        stream.write(batch);
+        return Reply.parseFrom(stream.read(20, TimeUnit.SECONDS).frames().get(0));
+    }
+
+    private static ManagedChannel channel(int port, Certificates own, Path trust) throws IOException {
+        ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
+                .keyManager(own.cert().toFile(), own.key().toFile())
+                .trustManager(trust.toFile())
+                .build();
+        return Grpc.newChannelBuilder("127.0.0.1:" + port, credentials).build();
+    }
+
+    @Test
     void dashboard_needsAdmin_andForTheContentsOfAStoreTheRightToRead() throws Exception {
         Path trust = Certificates.trust(folder.resolve("trust"), node, shop, operator);
         int port = FreePorts.inARow(1);
@@ -206,14 +267,9 @@ class ClientTlsIT {
     void everyRpc_ofACertificateWithoutRights_isDenied() throws Exception {
         Path trust = Certificates.trust(folder.resolve("trust"), node, stranger);
         int port = FreePorts.inARow(1);
-        ChannelCredentials credentials = TlsChannelCredentials.newBuilder()
-                .keyManager(stranger.cert().toFile(), stranger.key().toFile())
-                .trustManager(trust.toFile())
-                .build();
         try (DynamoNode open =
                 DynamoNode.open(node(port, node, trust).with("transport.grpc.access.ops.admin", "true"))) {
-            ManagedChannel channel =
-                    Grpc.newChannelBuilder("127.0.0.1:" + port, credentials).build();
+            ManagedChannel channel = channel(port, stranger, trust);
             try {
                 AccessControl.RULES.forEach((method, rule) -> {
                     // The members' stream takes no caller that does not introduce itself as the node of its

@@ -80,6 +80,14 @@ abstract class DataCommand implements Callable<Integer> {
         }
     }
 
+    /** Returns a record as one line of JSON, or else a line for each sibling. */
+    static List<String> lines(ReadResult<byte[]> read) {
+        return asRecord(read)
+                .map(List::of)
+                .orElseGet(
+                        () -> read.siblings().stream().map(DataCommand::escaped).toList());
+    }
+
     /** Returns bytes as one line of text, with the escapes that {@code printf %b} undoes. */
     static String escaped(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);

@@ -55,6 +55,7 @@ import picocli.CommandLine.Spec;
             DashboardCommand.class,
             PutCommand.class,
             GetCommand.class,
+            WatchCommand.class,
             DeleteCommand.class,
             ScanCommand.class,
             StatusCommand.class,

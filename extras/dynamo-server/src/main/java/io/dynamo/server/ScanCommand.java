@@ -31,7 +31,7 @@ final class ScanCommand extends DataCommand {
     void run(Store<byte[]> store) throws IOException {
         try (Stream<String> lines = isKeysOnly
                 ? keys(store).map(ScanCommand::escapedKey)
-                : store.scan(prefix).flatMap(ScanCommand::lines)) {
+                : store.scan(prefix).flatMap(ScanCommand::rows)) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
@@ -42,11 +42,8 @@ final class ScanCommand extends DataCommand {
         return prefix.isEmpty() ? store.keys() : store.scan(prefix).map(Entry::key);
     }
 
-    private static Stream<String> lines(Entry<byte[]> entry) {
-        return asRecord(entry.read())
-                .map(Stream::of)
-                .orElseGet(() -> entry.read().siblings().stream().map(DataCommand::escaped))
-                .map(value -> escapedKey(entry.key()) + "\t" + value);
+    private static Stream<String> rows(Entry<byte[]> entry) {
+        return lines(entry.read()).stream().map(value -> escapedKey(entry.key()) + "\t" + value);
     }
 
     private static String escapedKey(String key) {

@@ -61,7 +61,7 @@ class DataCommandsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"get mistyped k", "delete mistyped k", "scan mistyped"})
+    @ValueSource(strings = {"get mistyped k", "delete mistyped k", "scan mistyped", "watch mistyped k"})
     void store_thatDoesNotExist_isNotFound_andNotCreated(String line) {
         assertFailed(line, 3, "store mistyped does not exist");
         assertThat(node.admin().stores()).extracting(StoreView::name).doesNotContain("mistyped");

@@ -1,9 +1,11 @@
 package io.dynamo.server;
 
+import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.testkit.ChildProcess;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,12 +35,16 @@ class NodeJsClientIT {
     @TempDir
     private Path directory;
 
-    @Test
-    void record_writtenInOneLanguage_isReadAndChangedInTheOther() {
+    @BeforeEach
+    void needsNode() {
         if (!Files.isDirectory(EXAMPLE.resolve("node_modules"))) {
             ContinuousIntegration.skip(
                     "NodeJsClientIT needs Node.js and the example's packages; .ci/setup installs them");
         }
+    }
+
+    @Test
+    void record_writtenInOneLanguage_isReadAndChangedInTheOther() {
         List<String> settings = List.of("transport.grpc.port=" + port, "request.timeout=10s");
         try (ChildProcess node = DynamoJar.start(directory, settings, "serve")) {
             node.awaitOutput(DynamoJar.OPEN);
@@ -56,6 +63,30 @@ class NodeJsClientIT {
                         .contains(
                                 "before {'badges':[],'claim':null,'coins':6,'lastReward':{'game':'chess'},'name':'Bob'}");
             }
+        }
+    }
+
+    @Test
+    void watch_showsEachStateOfARecord_alsoAfterARestart() {
+        try (CommandLineCluster cluster = CommandLineCluster.open(1, DynamoConfig.empty());
+                ChildProcess script = new ChildProcess(
+                        directory, List.of("node", EXAMPLE.resolve("watch.js").toString(), cluster.seed(), "alice"))) {
+            script.awaitOutput("now nothing");
+            Counters.open(cluster.nodes().node("a"), "players").add("alice", 1);
+            script.awaitOutput(":1}");
+            assertThat(script.output()).doesNotContain("still trying");
+
+            cluster.nodes().kill("a");
+            script.awaitOutput("still trying");
+            Counters restarted = Counters.open(cluster.nodes().restart("a"), "players");
+            restarted.add("alice", 1);
+            script.awaitOutput(":2}");
+            restarted.delete("alice");
+
+            patiently("the delete")
+                    .untilAsserted(() -> assertThat(script.output().lines())
+                            .filteredOn(line -> line.startsWith("now "))
+                            .containsExactly("now nothing", "now {\"count\":1}", "now {\"count\":2}", "now nothing"));
         }
     }
 

@@ -1,0 +1,53 @@
+package io.dynamo.client;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.Failure;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.spi.Address;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends one wait to one node. Unlike a {@link FailoverCall} it asks no second node, and neither its silence nor its answer
+ * counts towards the node's health. The read that follows it finds a node that works. Thread: any.
+ */
+record WaitCall(CompletableFuture<Context> result) implements Calls.Listener<WaitResponse> {
+
+    /** Time for the answer to a wait that lasts to its end. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    /** Starts a wait. Cancelling the future ends it on the node too. */
+    static CompletableFuture<Context> start(Calls calls, Address node, WaitRequest request) {
+        CompletableFuture<Context> result = new CompletableFuture<>();
+        long nanos = TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis() + GRACE_MILLIS);
+        Runnable cancel = calls.begin(node, KeyValueGrpc.getWaitMethod(), request, nanos, new WaitCall(result));
+        var unused = result.whenComplete((newer, failure) -> cancel.run());
+        return result;
+    }
+
+    @Override
+    public void onSent() {}
+
+    @Override
+    public void onNext(WaitResponse response) {
+        result.complete(Context.ofBytes(response.getContext().toByteArray()));
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+        Failure failure = ErrorMapper.failureOf(thrown);
+        result.completeExceptionally(
+                failure == null
+                        ? new UnavailableException("wait: " + thrown.getMessage())
+                        : ErrorMapper.exception(failure, thrown, null));
+    }
+
+    @Override
+    public void onCompleted() {
+        result.completeExceptionally(new UnavailableException("wait: an answer without a message"));
+    }
+}

@@ -1,0 +1,106 @@
+package io.dynamo.client.service;
+
+import com.google.protobuf.ByteString;
+import io.dynamo.api.Context;
+import io.dynamo.api.OverloadedException;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code KeyValue/Wait} within limits of its own. A wait is idle for seconds, so in the {@link Admission} it would
+ * take the place of thousands of requests.
+ *
+ * <p>Thread: any.
+ */
+final class ClientWaits {
+
+    /** Waits may use the heap size divided by this. */
+    static final int HEAP_PARTS = 8;
+
+    /** Each unary wait is an HTTP/2 stream. More than half of a connection's streams remain for requests. */
+    static final int UNARY_PER_CONNECTION_MAX = 1_000;
+
+    private static final int MILLIS_DEFAULT = 5_000;
+    private static final int MILLIS_MAX = 30_000;
+
+    /** The key and the context are held in several forms. */
+    private static final long REQUEST_COPIES = 4;
+
+    private final RemoteServices services;
+    private final long bytesMax;
+    private final Map<Object, Integer> unary = new HashMap<>();
+    private long heldBytes;
+
+    ClientWaits(RemoteServices services, long bytesMax) {
+        this.services = services;
+        this.bytesMax = bytesMax;
+    }
+
+    void serve(WaitRequest request, StreamObserver<WaitResponse> answer) {
+        Object connection = answer instanceof CallsService.Streamed ? null : AdmittedCall.CONNECTION.get();
+        long bytes = AdmittedCall.CALL_BYTES + REQUEST_COPIES * request.getSerializedSize();
+        String refusal = enter(connection, bytes);
+        if (refusal != null) {
+            answer.onError(ErrorMapper.ofRead(new OverloadedException(refusal, Duration.ofMillis(MILLIS_DEFAULT))));
+            return;
+        }
+        CompletableFuture<Context> wait =
+                AdmittedCall.attempt(() -> await(request)).toCompletableFuture();
+        if (answer instanceof CallsService.Streamed<?> streamed) {
+            streamed.work = wait;
+        } else {
+            io.grpc.Context.current().addListener(ended -> wait.cancel(false), Runnable::run);
+        }
+        var unused = wait.thenApply(ClientWaits::response).whenComplete((response, failure) -> {
+            leave(connection, bytes);
+            if (!wait.isCancelled()) {
+                RemoteServices.reply(answer, response, failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Context> await(WaitRequest request) {
+        long millis = request.hasTimeoutMillis() ? Integer.toUnsignedLong(request.getTimeoutMillis()) : MILLIS_DEFAULT;
+        if (millis < 1 || millis > MILLIS_MAX) {
+            throw new IllegalArgumentException("timeout_millis = " + millis + "; allowed: 1 to " + MILLIS_MAX);
+        }
+        Context seen = Context.ofBytes(request.getContext().toByteArray());
+        return services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED)
+                .awaitChange(request.getKey(), seen, TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    private static WaitResponse response(Context newer) {
+        return WaitResponse.newBuilder()
+                .setContext(ByteString.copyFrom(newer.toBytes()))
+                .build();
+    }
+
+    /** Counts a wait, or returns why it is refused. Only a unary wait has a connection. */
+    private synchronized @Nullable String enter(@Nullable Object connection, long bytes) {
+        if (heldBytes + bytes > bytesMax) {
+            return "waits may hold " + bytesMax + " bytes of this node's heap: poll, or wait at another node";
+        }
+        if (connection != null) {
+            if (unary.getOrDefault(connection, 0) == UNARY_PER_CONNECTION_MAX) {
+                return "a connection may have " + UNARY_PER_CONNECTION_MAX + " waits open: use another connection";
+            }
+            unary.merge(connection, 1, Integer::sum);
+        }
+        heldBytes += bytes;
+        return null;
+    }
+
+    private synchronized void leave(@Nullable Object connection, long bytes) {
+        heldBytes -= bytes;
+        unary.computeIfPresent(connection, (same, open) -> open == 1 ? null : open - 1);
+    }
+}

@@ -1,0 +1,125 @@
+package io.dynamo.client.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.dynamo.api.Context;
+import io.dynamo.client.proto.WaitRequest;
+import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ClientService;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the limits of waits, on a node that ends a wait only when the test says so. */
+class ClientWaitsTest {
+
+    private static final WaitRequest SMALL = WaitRequest.getDefaultInstance();
+
+    private final List<CompletableFuture<Context>> held = new ArrayList<>();
+    private final List<Status> failures = new ArrayList<>();
+    // Without a timer, so that a wait that queued in the admission would fail the test.
+    private final RemoteServices services = new RemoteServices(null, Runnable::run, (connection, isPaused) -> {});
+
+    @BeforeEach
+    void open() {
+        services.open((ClientService) Proxy.newProxyInstance(
+                ClientService.class.getClassLoader(),
+                new Class<?>[] {ClientService.class, ByteStore.class},
+                (node, method, arguments) -> method.getName().equals("awaitChange") ? hold() : node));
+    }
+
+    @Test
+    void waits_beyondTheirMemory_areRefused_untilOthersEndOrFail() {
+        ClientWaits waits = new ClientWaits(services, 3 * AdmittedCall.CALL_BYTES);
+
+        send(
+                waits,
+                "x",
+                SMALL.toBuilder()
+                        .setContext(ByteString.copyFrom(new byte[2_000]))
+                        .build(),
+                1);
+        assertThat(held).isEmpty();
+        send(waits, "x", SMALL, 2);
+        send(waits, "y", SMALL, 2);
+        assertThat(held).hasSize(3);
+        assertThat(failures)
+                .hasSize(2)
+                .allSatisfy(status -> assertThat(status.toString()).contains("RESOURCE_EXHAUSTED", "6144 bytes"));
+
+        held.get(0).complete(Context.none());
+        held.get(1).completeExceptionally(new IllegalStateException("closed"));
+        send(waits, "y", SMALL, 3);
+        assertThat(held).hasSize(5);
+    }
+
+    @Test
+    void unaryWaits_areLimitedForEachConnection() {
+        ClientWaits waits = new ClientWaits(services, Long.MAX_VALUE);
+
+        send(waits, "x", SMALL, 1_001);
+        send(waits, "y", SMALL, 1);
+        held.get(0).complete(Context.none());
+        send(waits, "x", SMALL, 1);
+
+        assertThat(held).hasSize(1_002);
+        assertThat(failures).singleElement().asString().contains("RESOURCE_EXHAUSTED", "1000 waits");
+    }
+
+    @Test
+    void wait_thatItsCallerCancels_endsAndFreesItsPlace() {
+        ClientWaits waits = new ClientWaits(services, AdmittedCall.CALL_BYTES);
+
+        try (var call = io.grpc.Context.ROOT.withCancellation()) {
+            call.run(() -> send(waits, "x", SMALL, 1));
+        }
+        send(waits, "x", SMALL, 1);
+
+        assertThat(held).extracting(CompletableFuture::isCancelled).containsExactly(true, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30_001, -1})
+    void timeout_outOfRange_isRefusedByName(int millis) {
+        send(services.waits(), "x", SMALL.toBuilder().setTimeoutMillis(millis).build(), 1);
+
+        assertThat(failures)
+                .singleElement()
+                .asString()
+                .contains("INVALID_ARGUMENT", "timeout_millis = " + Integer.toUnsignedString(millis), "1 to 30000");
+    }
+
+    private CompletableFuture<Context> hold() {
+        held.add(new CompletableFuture<>());
+        return held.get(held.size() - 1);
+    }
+
+    private void send(ClientWaits waits, String connection, WaitRequest request, int times) {
+        StreamObserver<WaitResponse> answer = new StreamObserver<>() {
+            @Override
+            public void onNext(WaitResponse response) {}
+
+            @Override
+            public void onError(Throwable failure) {
+                failures.add(Status.fromThrowable(failure));
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+        for (int i = 0; i < times; i++) {
+            io.grpc.Context.current()
+                    .withValue(AdmittedCall.CONNECTION, connection)
+                    .run(() -> waits.serve(request, answer));
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.dynamo.server;
+
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Store;
+import io.dynamo.api.Watch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Prints the value of a key and each new one, until a line cannot be written. */
+@Command(
+        name = "watch",
+        description = {
+            "Shows a value, and then each new one, until Ctrl-C.",
+            "Each is a line, written as by scan, with tabs between siblings. No value is an empty line."
+        },
+        footer = {"%nExamples:", "  dynamo watch players alice", "  dynamo watch likes post-7 | jq .count"})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class WatchCommand extends DataCommand {
+
+    @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    private @Nullable List<String> shown;
+    private boolean isFailing;
+
+    @Override
+    void run(Store<byte[]> store) throws IOException {
+        BlockingQueue<ReadResult<byte[]>> latest = new ArrayBlockingQueue<>(1);
+        try (Watch watch = store.watch(key, read -> {
+            latest.clear();
+            latest.add(read);
+        })) {
+            while (true) {
+                ReadResult<byte[]> read = latest.poll(1, TimeUnit.SECONDS);
+                report(watch.problem().orElse(null));
+                if (read != null) {
+                    print(lines(read));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void print(List<String> values) throws IOException {
+        if (!values.equals(shown)) {
+            shown = values;
+            if (values.isEmpty()) {
+                dynamo.err().println(name + "/" + key + " not found");
+            }
+            dynamo.output.write((String.join("\t", values) + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void report(@Nullable Throwable problem) {
+        if (isFailing != (problem != null)) {
+            isFailing = !isFailing;
+            dynamo.err().println(problem == null ? "reads succeed again" : "still trying; " + problem.getMessage());
+        }
+    }
+}
