@@ -149,7 +149,8 @@ public interface Store<V> {
      * between may be skipped. A write that changes neither values nor expiry causes no call.
      *
      * <p><b>The last state always arrives</b>, through any restart, cut or change of members. In a healthy cluster it
-     * takes two round trips. In case a wake-up is lost, the watch also reads every five seconds; each further 2,000
+     * takes two round trips; watches that wake together read eight at a time.
+     * In case a wake-up is lost, the watch also reads every five seconds; each further 2,000
      * watches of the node or client add five more. Rather than go back to an older state, it reports a {@link
      * Watch#problem()}, until all members confirm that the newer one is lost.
      *

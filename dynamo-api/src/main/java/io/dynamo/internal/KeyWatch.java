@@ -12,11 +12,15 @@ import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.Watch;
 import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.NodeRuntime;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +51,8 @@ public final class KeyWatch<V, T> implements Watch {
     private volatile CompletableFuture<Context> waiting = new CompletableFuture<>();
     private volatile @Nullable RuntimeException problem;
     private Context seen = Context.none();
-    // The values that the listener got last.
-    private List<Fingerprint> shown = List.of();
+    // The hash of the values that the listener got last.
+    private byte[] shown = {};
     private long pausedUntilNanos;
 
     /** A listener of converted values. A failure of {@code convert} counts as a failed read, like one of the codec. */
@@ -57,15 +61,6 @@ public final class KeyWatch<V, T> implements Watch {
         @Override
         public void accept(ReadResult<V> read) {
             target.accept(convert.apply(read));
-        }
-    }
-
-    /** Stands for a sibling, so that an idle watch holds no value. */
-    private record Fingerprint(UUID hash, long expiresAtMillis) {
-        static List<Fingerprint> of(Siblings read) {
-            return read.values().stream()
-                    .map(one -> new Fingerprint(UUID.nameUUIDFromBytes(one.value()), one.expiresAtMillis()))
-                    .toList();
         }
     }
 
@@ -175,22 +170,15 @@ public final class KeyWatch<V, T> implements Watch {
             problem = null;
             return completedFuture(read).thenAccept(this::awaitNews);
         }
-        return CompletableFuture.runAsync(
-                () -> {
-                    pausedUntilNanos = runtime.nanoTime() + PACE_NANOS;
-                    try {
-                        show(read);
-                    } catch (RuntimeException unreadable) {
-                        report(unreadable);
-                    }
-                    awaitNews(read);
-                },
-                runtime.listeners());
+        pausedUntilNanos = runtime.nanoTime() + PACE_NANOS;
+        return CompletableFuture.runAsync(() -> show(read), runtime.listeners())
+                .exceptionally(this::report)
+                .thenRun(() -> awaitNews(read));
     }
 
     private void show(Siblings read) {
         T value = listener.convert().apply(new TypedReadResult<>(store, key, read).checked());
-        shown = Fingerprint.of(read);
+        shown = hash(read);
         problem = null;
         try {
             if (!hasEnded()) {
@@ -202,11 +190,25 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private boolean isShown(Siblings read) {
-        return Fingerprint.of(read).equals(shown);
+        return Arrays.equals(hash(read), shown);
     }
 
-    private void report(Throwable failure) {
+    private static byte[] hash(Siblings read) {
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            for (Sibling one : read.values()) {
+                sha.update((one.expiresAtMillis() + " " + one.value().length + " ").getBytes(StandardCharsets.UTF_8));
+                sha.update(one.value());
+            }
+            return sha.digest();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    private @Nullable Void report(Throwable failure) {
         problem = Failures.unwrap(failure) instanceof RuntimeException known ? known : new CompletionException(failure);
+        return null;
     }
 
     private CompletableFuture<Siblings> get(Option... more) {

@@ -213,7 +213,8 @@ class MessageCodecTest {
     private static List<Message> ofRepeatedWrites() {
         return List.of(
                 new GetReplicaRequest("carts", KEY, Optional.of(ID), Optional.empty()),
-                new GetReplicaResponse(SET, Optional.of(DOT)));
+                new GetReplicaResponse(SET, Optional.of(DOT)),
+                new GetReplicaRequest("carts", KEY, Optional.empty(), Optional.of(CausalContext.EMPTY)));
     }
 
     private static List<Message> ofWhatHeals() {

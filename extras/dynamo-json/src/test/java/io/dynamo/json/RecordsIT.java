@@ -14,6 +14,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.FreePorts;
@@ -21,10 +22,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +74,29 @@ class RecordsIT {
 
     private static Dynamo dynamo(String kind) {
         return kind.equals("node") ? cluster.node("a") : client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "client"})
+    void recordsAndCounters_areWatched(String kind) throws InterruptedException {
+        Records<Player> players = Records.open(dynamo(kind), "watched", Player.NEW);
+        Counters likes = Counters.open(dynamo(kind), "watched-likes");
+        BlockingQueue<Object> calls = new LinkedBlockingQueue<>();
+        try (Watch player = players.watch(kind, calls::add);
+                Watch count = likes.watch(kind, calls::add)) {
+            assertThat(calls).containsExactly(Optional.empty(), 0L);
+            calls.clear();
+            players.update(kind, p -> p.plus(5));
+            assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo(Optional.of(Player.NEW.plus(5)));
+            likes.add(kind, 2);
+            assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo(2L);
+            players.delete(kind);
+            assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo(Optional.empty());
+            assertThat(player.problem().or(count::problem)).isEmpty();
+        }
+
+        Records.open(dynamo(kind), "watched-likes", Player.NEW).put("player", Player.NEW);
+        assertThatThrownBy(() -> likes.watch("player", calls::add)).hasMessageContaining("not a counter");
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ class ReadmeTest {
         Snippets runner = new Snippets(directory, readme + document("docs/modelling.md"));
         Map<String, String> snippets = Snippets.of(readme);
 
-        assertThat(snippets).containsOnlyKeys("first", "embed", "bulk", "cluster", "events");
+        assertThat(snippets).containsOnlyKeys("first", "embed", "watch", "bulk", "cluster", "events");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);

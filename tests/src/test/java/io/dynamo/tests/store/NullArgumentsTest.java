@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,7 @@ class NullArgumentsTest {
             Map.entry(Codec.class, Codec.utf8()),
             Map.entry(Reconciler.class, Reconciler.lastWriteWins()),
             Map.entry(Function.class, Function.identity()),
+            Map.entry(UnaryOperator.class, UnaryOperator.identity()),
             Map.entry(AddWinsCart.class, AddWinsCart.EMPTY),
             Map.entry(Document.class, Document.EMPTY),
             Map.entry(UnionCart.class, UnionCart.EMPTY));
