@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the snippets of the README, the guide and "Modelling data" as a reader would, beside the files that they show. */
@@ -34,7 +35,7 @@ class ReadmeTest {
     void modelling_itsSnippets_areOneShortProgram_thatPrintsWhatItsCommentsSay() throws Exception {
         String page = document("docs/modelling.md");
         Map<String, String> snippets = Snippets.of(page);
-        snippets.remove("releases");
+        snippets.keySet().removeIf(name -> name.equals("releases") || name.startsWith("watch-"));
         String game = String.join("\n\n", snippets.values());
 
         assertThat(game.lines().count()).isLessThan(150);
@@ -46,6 +47,16 @@ class ReadmeTest {
         String page = document("docs/modelling.md");
 
         assertPrintsItsComments(page, Snippets.of(page).get("releases"));
+    }
+
+    /** The timeout is shorter than the minute after which the last recipe scans without a notice. */
+    @Test
+    @Timeout(value = 50, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void modelling_recipesThatWatch_seeTheirChanges() throws Exception {
+        String page = document("docs/modelling.md");
+        Map<String, String> snippets = Snippets.of(page);
+        snippets.keySet().removeIf(name -> !name.startsWith("watch-"));
+        assertPrintsItsComments(page, String.join("\n", snippets.values()));
     }
 
     private void assertPrintsItsComments(String page, String program) throws Exception {
