@@ -19,18 +19,17 @@ const state = {
   /** The change in progress of each node, "stop" or "start", by node id. */
   /** @type {Record<string, string>} */ changing: {},
   polling: false,
-  /** The cart as last read, and how often it has changed since the page was opened. */
+  /** @type {{node: string, events: EventSource} | null} */ stream: null,
+  /** The cart as the stream last sent it, and how often it has changed since the page was opened. */
   /** @type {Cart | null} */ stored: null,
   /** Why no read succeeds at present; empty if reads do. */
   unreadable: "",
   changes: 0,
-  /** Counts requests, so that the result of a poll from before a write does not replace that of the write. */
-  requests: 0,
   shoppers: [shopper(1), shopper(2)],
 };
 
 function shopper(number) {
-  return { number, node: "", cart: /** @type {Cart | null} */ (null), seen: 0, quantity: 1, busy: false, problem: "", turn: Promise.resolve(true) };
+  return { number, node: "", cart: /** @type {Cart | null} */ (null), seen: 0, meanwhile: new Map(), quantity: 1, busy: false, problem: "", turn: Promise.resolve(true) };
 }
 
 // --- requests
@@ -93,13 +92,12 @@ function act(who, words, request) {
 async function run(who, words, request) {
   who.busy = true;
   who.problem = "";
-  state.requests++;
+  who.meanwhile.clear();
   render();
   try {
     const cart = await request();
     who.cart = cart;
-    show(cart);
-    who.seen = state.changes;
+    who.seen = who.meanwhile.get(versions(cart)) ?? state.changes;
     say(`Shopper ${who.number} ${words} on node ${who.node}. ${summary(cart)}`);
     return true;
   } catch (e) {
@@ -107,7 +105,6 @@ async function run(who, words, request) {
     who.problem = e instanceof Refused ? e.message : String(e);
     return false;
   } finally {
-    state.requests++;
     who.busy = false;
     render();
   }
@@ -138,11 +135,41 @@ async function change(node, what) {
 
 const isStopped = (node) => state.nodes.some((health) => health.node === node && !health.live);
 
+// --- the live cart
+
+const versions = (cart) => JSON.stringify(cart?.siblings);
+
+/** Shows a cart from the stream. The shoppers' contexts stay as they are. */
 function show(cart) {
-  const before = state.stored && JSON.stringify([state.stored.items, state.stored.siblings]);
-  if (before !== JSON.stringify([cart.items, cart.siblings])) state.changes++;
+  if (state.stored && versions(state.stored) !== versions(cart)) state.changes++;
   state.stored = cart;
   state.unreadable = "";
+  // The event of a shopper's own write may come before or after the response.
+  for (const who of state.shoppers) {
+    if (who.busy) who.meanwhile.set(versions(cart), state.changes);
+    if (versions(who.cart) === versions(cart)) who.seen = state.changes;
+  }
+  render();
+}
+
+/** Keeps one stream open, through shopper 1's node if it serves. Each new stream begins with the current cart. */
+function follow() {
+  const serving = state.nodes.filter((health) => health.serving && !state.changing[health.node]).map((health) => health.node);
+  const node = serving.find((id) => id === state.shoppers[0].node) ?? serving[0];
+  // A browser has only six connections to a host, so a hidden tab keeps none.
+  if (document.hidden || node !== state.stream?.node) unfollow();
+  if (!node) state.unreadable = state.nodes.some((health) => health.live) ? "too few nodes answer" : "no node is running";
+  if (document.hidden || !node || state.stream) return;
+  const events = new EventSource(`/events${cartPath()}?node=${node}`);
+  events.onmessage = (event) => show(JSON.parse(event.data));
+  // EventSource would give up after a 503, so the next poll reconnects instead.
+  events.onerror = () => { unfollow(); state.unreadable = "reconnecting"; render(); };
+  state.stream = { node, events };
+}
+
+function unfollow() {
+  state.stream?.events.close();
+  state.stream = null;
 }
 
 async function open(cartId) {
@@ -154,6 +181,8 @@ async function open(cartId) {
   const url = new URL(location.href);
   url.searchParams.set("cart", cartId);
   history.replaceState(null, "", url);
+  unfollow();
+  follow();
   for (const who of state.shoppers) await read(who);
 }
 
@@ -277,6 +306,7 @@ function renderStore() {
   byId("versions").replaceChildren(...(cards.length ? cards : [element("li", {}, element("h3", {}, cart ? "Nothing was written yet" : "Nothing was read yet"))]));
   byId("merge-lines").setAttribute("d", split ? "M40 0C40 18 100 8 100 28M160 0C160 18 100 8 100 28" : "M100 0V28");
   byId("merge-text").textContent = state.unreadable ? "no read succeeds at present" : split ? "merged on read: every add is kept" : "nothing to merge";
+  byId("merged-title").textContent = state.stream && !state.unreadable ? `The cart, live from node ${state.stream.node}` : "The cart";
   byId("merged-items").replaceChildren(...itemRows(cart && !state.unreadable ? cart.items : {},
     { empty: state.unreadable ? state.unreadable : cart ? "empty" : "not read yet" }));
 }
@@ -340,27 +370,20 @@ async function look() {
       : state.nodes.find((known) => known.node === health.node) ?? health);
 }
 
-/** Refreshes the nodes and the stored cart, which other windows may change. The shoppers' contexts stay as they are. */
+/** Refreshes the state of the nodes, and reopens the stream if it has ended. */
 async function poll() {
+  // If the last poll still waits, the streams of many windows may have taken all connections: free one.
+  if (state.polling) unfollow();
   if (document.hidden || state.polling) return;
   state.polling = true;
-  const before = state.requests;
   try {
     await look();
-    render();
-    const node = [state.shoppers[0].node, ...state.nodes.map((health) => health.node)].find((id) => !isStopped(id) && !state.changing[id]);
-    if (!node) {
-      state.unreadable = "no node is running";
-      return;
-    }
-    const response = await fetch(`${cartPath()}?node=${node}`);
-    const cart = await response.json();
-    state.unreadable = response.ok ? "" : "too few nodes answer";
-    if (before !== state.requests || !response.ok || cart.cartId !== state.cartId) return;
-    show(cart);
+    follow();
+    if (state.unreadable) return;
     // If the page was opened before its node was ready, read now.
     for (const who of state.shoppers) if (who.cart === null && !who.busy && !isStopped(who.node)) read(who);
   } catch (e) {
+    unfollow();
     state.unreadable = "the service does not answer";
     state.nodes = state.nodes.map((health) => ({ ...health, serving: false, ready: false, silent: true, others: [] }));
   } finally {
@@ -372,7 +395,9 @@ async function poll() {
 state.shoppers.forEach(build);
 byId("cart-form").onsubmit = (event) => { event.preventDefault(); open(byId("cart-id").value.trim() || freshId()); };
 byId("new-cart").onclick = () => open(freshId());
-startStory({ shoppers: state.shoppers, read, add, say, isEmpty: () => !state.stored?.siblings.length, fresh: () => open(freshId()) });
+startStory({ shoppers: state.shoppers, read, add, say, isEmpty: () => ![state.stored, state.shoppers[0].cart].some((cart) => cart?.siblings.length), fresh: () => open(freshId()) });
+document.addEventListener("visibilitychange", follow);
+setInterval(poll, POLL_MILLIS);
 
 try {
   await pickNodes();
@@ -382,4 +407,3 @@ try {
 }
 render();
 document.body.dataset.ready = "true";
-setInterval(poll, POLL_MILLIS);

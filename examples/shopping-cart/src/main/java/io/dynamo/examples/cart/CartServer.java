@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpFields;
@@ -43,6 +45,9 @@ final class CartServer implements AutoCloseable {
     /** The heap reserved for each cart request; the largest carts need several megabytes. */
     private static final int HEAP_BYTES_PER_CART = 8 << 20;
 
+    /** The limit of cart requests at once. Streams have the same limit, and are counted separately. */
+    static final int CARTS_MAX = (int) Math.max(1, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CART);
+
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
     private static final int IDLE_MILLIS_MAX = 10_000;
     private static final List<String> PAGE_FILES = List.of("cart.css", "cart.js", "members.js", "story.js");
@@ -69,6 +74,8 @@ final class CartServer implements AutoCloseable {
     private final Duration timeout;
     private final Metrics metrics;
     private final Javalin http;
+    private final Semaphore streams = new Semaphore(CARTS_MAX);
+    private volatile boolean isClosed;
 
     private CartServer(Nodes nodes, Duration timeout, String host, int port) {
         this.nodes = nodes;
@@ -124,6 +131,7 @@ final class CartServer implements AutoCloseable {
         config.routes.delete("/carts/{id}", ctx -> answer(ctx, ask(ctx, carts -> carts.delete(cartId(ctx)))));
         config.routes.post("/carts/{id}/items", this::add);
         config.routes.delete("/carts/{id}/items/{sku}", this::remove);
+        config.routes.get("/events/carts/{id}", ctx -> ctx.future(() -> stream(ctx)));
         config.routes.get("/health", ctx -> health(ctx, Health::ready));
         config.routes.get("/health/serving", ctx -> health(ctx, Health::serving));
         config.routes.get("/nodes", ctx -> Responses.json(ctx, NodesView.of(nodes)));
@@ -140,7 +148,7 @@ final class CartServer implements AutoCloseable {
     /** Admits as many requests as the heap has room for. The others wait without a thread, or are refused. */
     private static QoSHandler limited(Predicate<Request> which) {
         QoSHandler limited = new QoSHandler();
-        limited.setMaxRequestCount((int) Math.max(1, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CART));
+        limited.setMaxRequestCount(CARTS_MAX);
         limited.setMaxSuspend(WAIT_MAX);
         limited.include(which);
         return limited;
@@ -182,6 +190,20 @@ final class CartServer implements AutoCloseable {
         answer(ctx, ask(ctx, carts -> carts.remove(id, sku, context)));
     }
 
+    private CompletableFuture<Void> stream(Context ctx) {
+        if (!streams.tryAcquire()) {
+            throw Problem.of(503, "Too many streams", "the heap has room for " + CARTS_MAX)
+                    .exception();
+        }
+        try {
+            return ask(ctx, carts -> new CartStream().start(ctx, carts, cartId(ctx), () -> !isClosed))
+                    .whenComplete((none, failure) -> streams.release());
+        } catch (RuntimeException e) {
+            streams.release();
+            throw e;
+        }
+    }
+
     /** Responds with 200 if the node passes the check: ready for rolling restarts, serving for load balancers. */
     private void health(Context ctx, Predicate<Health> asked) {
         Health health = nodes.health(nodeId(ctx));
@@ -212,7 +234,7 @@ final class CartServer implements AutoCloseable {
     }
 
     /** Runs a request through the chosen node, which may be stopped at any moment. */
-    private CartView ask(Context ctx, Function<Carts, CartView> request) {
+    private <T> T ask(Context ctx, Function<Carts, T> request) {
         String id = nodeId(ctx);
         try {
             return request.apply(new Carts(nodes.carts(id), timeout));
@@ -260,6 +282,7 @@ final class CartServer implements AutoCloseable {
     /** Stops the server. Running requests may finish within two seconds. */
     @Override
     public void close() {
+        isClosed = true;
         http.stop();
         metrics.close();
     }

@@ -7,6 +7,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.Watch;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -63,6 +65,10 @@ final class Carts {
 
     CartView read(String id) {
         return CartView.of(id, store.get(id, Option.timeout(left(nanos.getAsLong()))));
+    }
+
+    Watch watch(String id, Consumer<CartView> listener) {
+        return store.watch(id, cart -> listener.accept(CartView.of(id, cart)), Option.timeout(timeout));
     }
 
     CartView add(String id, String sku, int quantity, Optional<CartContext> seen) {

@@ -3,31 +3,21 @@ package io.dynamo.examples.cart;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
 import io.dynamo.dashboard.Dashboard;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.testkit.ContinuousIntegration;
 import io.dynamo.testkit.Tier;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,39 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code target/screenshots}.
  */
 @Tag("deep")
-class CartPageIT {
+class CartPageIT extends ShopInBrowser {
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
-    private static final double PATIENCE_MILLIS = 30_000;
-
-    private static LocalNodes nodes;
-    private static CartServer server;
-    private static Playwright playwright;
-    private static Browser browser;
-
-    private final List<String> faults = new ArrayList<>();
-
-    @BeforeAll
-    static void openBrowser() {
-        Path chromium = require("chromium");
-        Path node = require("node");
-        nodes = LocalNodes.open(DynamoConfig.empty());
-        server = CartServer.start(nodes, Duration.ofSeconds(10), "127.0.0.1", 0);
-        playwright = Playwright.create(new Playwright.CreateOptions()
-                .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1", "PLAYWRIGHT_NODEJS_PATH", node.toString())));
-        browser = playwright
-                .chromium()
-                .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(chromium)
-                        .setArgs(List.of(
-                                "--no-sandbox",
-                                "--disable-gpu",
-                                "--disable-quic",
-                                "--no-first-run",
-                                "--disable-background-networking",
-                                "--disable-component-update",
-                                "--disable-sync")));
-    }
 
     static Stream<Object[]> screens() {
         return Stream.of(
@@ -79,33 +39,6 @@ class CartPageIT {
                         new Object[] {1280, 800, ColorScheme.DARK},
                         new Object[] {390, 844, ColorScheme.LIGHT})
                 .limit(Tier.size(2, 4));
-    }
-
-    /** The same places as in {@code .ci/setup}. */
-    private static Path require(String command) {
-        for (String directory : System.getenv("PATH").split(File.pathSeparator)) {
-            Path found = Path.of(directory, command);
-            if (Files.isExecutable(found)) {
-                return found;
-            }
-        }
-        return ContinuousIntegration.skip("CartPageIT needs " + command + " on the PATH; .ci/setup installs it");
-    }
-
-    @AfterEach
-    void startStoppedNodes() {
-        nodes.ids().forEach(nodes::start);
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (playwright != null) {
-            playwright.close();
-        }
-        if (server != null) {
-            server.close();
-            nodes.close();
-        }
     }
 
     @ParameterizedTest
@@ -211,6 +144,45 @@ class CartPageIT {
         assertThat(faults).isEmpty();
     }
 
+    /** With four nodes, each half has a sloppy quorum. */
+    @Test
+    void twoWindowsOnDifferentNodes_showOneCart_andTheMergeAfterACut() {
+        DynamoConfig config = DynamoConfig.empty().with("transport.type", CuttableNetwork.NAME);
+        try (LocalNodes four = new LocalNodes(DynamoNode.local(4, config));
+                CartServer shop = CartServer.start(four, Duration.ofSeconds(10), "127.0.0.1", 0);
+                BrowserContext first = context(1280, 800, ColorScheme.LIGHT);
+                BrowserContext second = context(1280, 800, ColorScheme.DARK)) {
+            Page a = open(first, shop.port(), "/?node=a");
+            Page c = open(second, shop.port(), "/?node=c");
+            for (Page page : List.of(a, c)) {
+                page.onRequest(request -> {
+                    if (request.isNavigationRequest() || request.url().contains(shop.port() + "/carts/alice?")) {
+                        faults.add("reload or poll: " + request.url());
+                    }
+                });
+            }
+            a.locator("#shopper-1").getByLabel("Add pen").click();
+            assertShows(a, "a", "pen");
+            assertShows(c, "c", "pen");
+
+            CuttableNetwork.cutOff("a", "b");
+            a.locator("#shopper-1").getByLabel("Add laptop").click();
+            c.locator("#shopper-1").getByLabel("Add coffee").click();
+            assertShows(c, "c", "coffee", "pen");
+            assertShows(a, "a", "laptop", "pen");
+            screenshot(c, "live", "1-cut-c");
+
+            CuttableNetwork.heal();
+            assertShows(a, "a", "coffee", "laptop", "pen");
+            assertShows(c, "c", "coffee", "laptop", "pen");
+            screenshot(a, "live", "2-merged-a");
+            screenshot(c, "live", "2-merged-c");
+            assertThat(faults).isEmpty();
+        } finally {
+            CuttableNetwork.heal();
+        }
+    }
+
     @Test
     void story_fiveSteps_endsWithOneVersionOfThreeItems() {
         try (BrowserContext context = context(1280, 800, ColorScheme.LIGHT)) {
@@ -313,7 +285,7 @@ class CartPageIT {
             Locator one = page.locator("#shopper-1");
             assertThat(alert(one)).hasText("Too few replicas answered: 0 of 2. Nothing from b and c.");
             assertThat(one.locator(".context-state")).containsText("Nothing read yet");
-            assertThat(page.locator("#merged-items")).hasText("not read yet");
+            assertThat(page.locator("#merged-items")).hasText("reconnecting");
             screenshot(page, "early", "1280-light");
 
             context.unroute("**/carts/early?node=*");
@@ -344,45 +316,6 @@ class CartPageIT {
                         + ",\"replicas\":[{\"node\":\"c\",\"status\":\"UNREACHABLE\",\"detail\":\"\"},"
                         + "{\"node\":\"a\",\"status\":\"ACKNOWLEDGED\",\"detail\":\"\"},"
                         + "{\"node\":\"b\",\"status\":\"NO_ANSWER\",\"detail\":\"\"}]}");
-    }
-
-    private BrowserContext context(int width, int height, ColorScheme scheme) {
-        BrowserContext context = browser.newContext(new Browser.NewContextOptions()
-                .setViewportSize(width, height)
-                .setColorScheme(scheme)
-                .setReducedMotion(com.microsoft.playwright.options.ReducedMotion.REDUCE));
-        context.setDefaultTimeout(PATIENCE_MILLIS);
-        return context;
-    }
-
-    private Page open(BrowserContext context, String path) {
-        return open(context, server.port(), path);
-    }
-
-    private Page open(BrowserContext context, int port, String path) {
-        com.microsoft.playwright.assertions.PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
-        String origin = "http://127.0.0.1:" + port;
-        Page page = context.newPage();
-        page.onConsoleMessage(message -> {
-            if (message.type().equals("error") || message.type().equals("warning")) {
-                faults.add("console: " + message.text());
-            }
-        });
-        page.onPageError(error -> faults.add("page error: " + error));
-        page.onRequestFailed(request -> faults.add("failed: " + request.url() + " " + request.failure()));
-        page.onRequest(request -> {
-            if (!request.url().startsWith(origin) && !request.url().startsWith("data:")) {
-                faults.add("request to elsewhere: " + request.url());
-            }
-        });
-        page.onResponse(response -> {
-            if (response.status() >= 400) {
-                faults.add(response.status() + ": " + response.url());
-            }
-        });
-        page.navigate(origin + path);
-        page.waitForSelector("body[data-ready]");
-        return page;
     }
 
     /** Checks that nothing overflows the window, and that every control is big enough to hit. */

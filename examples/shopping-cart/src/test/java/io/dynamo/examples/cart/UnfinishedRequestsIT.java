@@ -62,6 +62,11 @@ class UnfinishedRequestsIT {
         assertSurvives("GET /carts/large" + HOST + "\r\n");
     }
 
+    @Test
+    void largeUnreadStreams_blockNoOtherClient() throws IOException {
+        assertSurvives("GET /events/carts/large" + HOST + "\r\n");
+    }
+
     private void assertSurvives(String request) throws IOException {
         int port = FreePorts.inARow(1);
         try (ServiceProcess service = ServiceProcess.start(directory, List.of(), "--port", "" + port)) {
@@ -88,7 +93,7 @@ class UnfinishedRequestsIT {
     }
 
     /** The context of a cart of 700 kB. */
-    private static String large() {
+    static String large() {
         AddWinsCart cart = AddWinsCart.EMPTY;
         for (int i = 0; i < 3_000; i++) {
             cart = cart.add(i + "x".repeat(230), 1);
