@@ -75,6 +75,10 @@ final class DocumentWriter {
         return !areReadsSlow || completeMillis != 0 && document.unsettled() > UNSETTLED_MAX;
     }
 
+    boolean wasLastReadFast() {
+        return completeMillis != 0 && !areReadsSlow;
+    }
+
     boolean shouldSettle(Document document, long floorMillis) {
         boolean isPaused = stores.runtime.nanoTime() - pausedUntilNanos < 0;
         return document.needsSettling(isPaused ? completeMillis : nowMillis(floorMillis) - LAG_MILLIS);

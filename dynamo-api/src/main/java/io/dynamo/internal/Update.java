@@ -101,8 +101,9 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
 
         long askedNanos = stores.runtime.nanoTime();
         boolean waits = typed.documents.shouldAwaitRead(history.get());
-        // Up to two round trips, which leaves time for the one of the write.
-        long readNanos = Math.max(timeForRequest() / 8 * 5, waits ? 0 : UNAWAITED_NANOS);
+        // Across regions it takes two round trips, and the write one. Among near members a long wait means a stall.
+        int eighths = typed.documents.wasLastReadFast() ? 2 : 5;
+        long readNanos = Math.max(timeForRequest() / 8 * eighths, waits ? 0 : UNAWAITED_NANOS);
         var complete = bytes.getComplete(key, readNanos)
                 .whenComplete((all, failure) ->
                         typed.documents.readUpTo(failure == null ? all.beforeMillis() : 0, askedNanos));

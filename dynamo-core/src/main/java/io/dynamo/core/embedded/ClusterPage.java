@@ -39,7 +39,7 @@ final class ClusterPage {
     private final byte[] prefix;
     private final Detail detail;
     private final ReadPlan plan;
-    private final long endNanos;
+    private final long startNanos;
     private final int first;
     private final int last;
     private long bytes;
@@ -53,7 +53,7 @@ final class ClusterPage {
         this.prefix = prefix;
         this.detail = detail;
         this.plan = plan;
-        this.endNanos = node.runtime().nanoTime() + plan.timeoutNanos() / 8;
+        this.startNanos = node.runtime().nanoTime();
         boolean isGroup = KeyGroups.of(prefix) != null;
         this.first = isGroup ? partitionOf(prefix) : 0;
         this.last = isGroup ? first : node.partitions() - 1;
@@ -108,8 +108,10 @@ final class ClusterPage {
         byte[] after = Objects.requireNonNullElse(part.after(), NONE);
         if (following <= last) {
             boolean hasRoom = entries.size() < LocalPage.RECORDS_MAX && bytes < LocalPage.BYTES_MAX;
-            boolean hasTime = node.runtime().nanoTime() - endNanos < 0;
-            if (ahead.isEmpty() && following > partition && (hasTime || isFirstPart)) {
+            long spentNanos = node.runtime().nanoTime() - startNanos;
+            boolean hasTime = spentNanos < plan.timeoutNanos() / 8;
+            boolean fitsASecondTrip = isFirstPart && spentNanos < plan.timeoutNanos() / 3;
+            if (ahead.isEmpty() && following > partition && (hasTime || fitsASecondTrip)) {
                 readAhead(partition, part.entries().size(), bytes - bytesBefore);
             }
             isFirstPart = false;

@@ -6,6 +6,7 @@ import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.spi.Address;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class SimulatedSettings {
     private SimulatedSettings() {}
 
     public static List<NodeSettings.Member> members(int nodes) {
-        return members(Map.of("", nodes));
+        return members(Collections.singletonMap("", nodes));
     }
 
     /** Returns the nodes of all zones, in the order of the zones' names. */

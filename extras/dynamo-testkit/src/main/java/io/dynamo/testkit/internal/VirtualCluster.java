@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,7 +67,7 @@ public final class VirtualCluster {
     /** With {@code isFoundedBySeeds}, the nodes start on empty disks and take some seconds to found their cluster. */
     public VirtualCluster(
             long seed, SimulationProfile profile, @Nullable DynamoConfig config, boolean isFoundedBySeeds) {
-        this(seed, profile, Map.of("", profile.shape().nodes()), config, isFoundedBySeeds);
+        this(seed, profile, Collections.singletonMap("", profile.shape().nodes()), config, isFoundedBySeeds);
     }
 
     /** Puts the profile's nodes into zones. */
@@ -101,7 +102,7 @@ public final class VirtualCluster {
     }
 
     public static VirtualCluster start(long seed, int nodes, DynamoConfig config) {
-        return start(seed, Map.of("", nodes), config);
+        return start(seed, Collections.singletonMap("", nodes), config);
     }
 
     public static VirtualCluster start(long seed, Map<String, Integer> nodesByZone, DynamoConfig config) {
