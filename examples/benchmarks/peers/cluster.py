@@ -78,6 +78,7 @@ class Cluster(contextlib.AbstractContextManager):
         self.data = self.logs / "data"
         self.command = [*java_command(peer, library), str(peer.nodes), str(next(FIRST_PORTS)), str(self.data)]
         self.processes = []
+        self.killed = None  # the index of a member
 
     def start(self):
         shutil.rmtree(self.logs, ignore_errors=True)
@@ -120,6 +121,20 @@ class Cluster(contextlib.AbstractContextManager):
         cpu, compiling = self.cpu_seconds() - cpu, self._compiler_seconds() - compiling
         operations = result["operations"]
         return {**result, "cpu_micros": cpu * 1e6 / max(operations, 1), "per_second": operations / seconds, "compiler_share": compiling / cpu}
+
+    def listen(self, keys, rate, seconds, victim=None):
+        """Returns what Listeners.java reports. It kills the member with the index `victim` at half time."""
+        self.killed = victim
+        return self._ask("listen", keys, rate, int(seconds * 1000), 0 if victim is None else self.processes[victim].pid)
+
+    def restart_killed(self):
+        index, self.killed = self.killed, None
+        if index is not None:
+            self.processes[index].wait()
+            self._spawn(str(index))
+            self.processes[index] = self.processes.pop()
+            self._answer_of(self.processes[index])
+            self.await_idle()
 
     def await_idle(self):
         """Waits until the cluster uses less than a quarter of a core, for three seconds at most."""
@@ -164,7 +179,7 @@ class Cluster(contextlib.AbstractContextManager):
         return min(case.keys, self.peer.keys_max)
 
     def _spawn(self, role):
-        with open(self.logs / f"{role}.log", "w") as log:
+        with open(self.logs / f"{role}.log", "a") as log:
             self.processes.append(subprocess.Popen([*self.command, role], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, bufsize=0))
         return self.processes[-1]
 
@@ -174,7 +189,7 @@ class Cluster(contextlib.AbstractContextManager):
 
     def _answer_of(self, process):
         deadline = time.monotonic() + ANSWER_SECONDS_MAX
-        while time.monotonic() < deadline and all(other.poll() is None for other in self.processes):
+        while time.monotonic() < deadline and all(other.poll() is None for index, other in enumerate(self.processes) if index != self.killed):
             if select.select([process.stdout], [], [], 1)[0]:
                 line = process.stdout.readline()
                 if line.startswith(b"{"):  # The JVM and its agents print here too.

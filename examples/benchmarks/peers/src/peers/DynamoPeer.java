@@ -61,6 +61,16 @@ final class DynamoPeer implements Peer {
         };
     }
 
+    @Override
+    public Numbers numbers() {
+        Store<String> store = dynamo.store("numbers", Codec.utf8(), Reconciler.lastWriteWins());
+        return new Numbers(
+                key -> Long.parseLong(store.get(key).value().orElseThrow()),
+                (key, value) -> store.put(key, Long.toString(value), Context.none()),
+                (key, listener) ->
+                        store.watch(key, read -> read.value().map(Long::valueOf).ifPresent(listener::accept)));
+    }
+
     private static Table lastWriteWins(Dynamo dynamo, Option... readOptions) {
         Store<byte[]> store = dynamo.store("values", Codec.bytes(), Reconciler.lastWriteWins());
         return new Table(

@@ -6,16 +6,20 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.NetworkConfig;
+import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
+import com.hazelcast.map.listener.EntryAddedListener;
+import com.hazelcast.map.listener.EntryUpdatedListener;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.DataSerializable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** Hazelcast with three copies in memory. A write to a map waits for all three, and a read asks the primary. */
 final class HazelcastPeer implements Peer {
@@ -27,6 +31,7 @@ final class HazelcastPeer implements Peer {
                 .setProperty("hazelcast.phone.home.enabled", "false")
                 .setProperty("hazelcast.socket.bind.any", "false")
                 .addMapConfig(new MapConfig("values").setBackupCount(2))
+                .addMapConfig(new MapConfig("numbers").setBackupCount(2))
                 .addMapConfig(new MapConfig("records").setBackupCount(2).setInMemoryFormat(InMemoryFormat.OBJECT));
         NetworkConfig network = config.getNetworkConfig().setPort(layout.port(index));
         network.getInterfaces().setEnabled(true).addInterface(Layout.HOST);
@@ -52,6 +57,25 @@ final class HazelcastPeer implements Peer {
             case "counters" -> counters();
             default -> throw new IllegalArgumentException("Hazelcast has no table " + name);
         };
+    }
+
+    @Override
+    public Numbers numbers() {
+        IMap<String, Long> map = hazelcast.getMap("numbers");
+        return new Numbers(map::get, map::set, (key, listener) -> map.addEntryListener(new OnPut(listener), key, true));
+    }
+
+    private record OnPut(LongConsumer listener)
+            implements EntryAddedListener<String, Long>, EntryUpdatedListener<String, Long> {
+        @Override
+        public void entryAdded(EntryEvent<String, Long> event) {
+            listener.accept(event.getValue());
+        }
+
+        @Override
+        public void entryUpdated(EntryEvent<String, Long> event) {
+            listener.accept(event.getValue());
+        }
     }
 
     private Table values() {

@@ -76,7 +76,7 @@ final class Load {
     }
 
     /** Returns the time from which latency counts: an operation that the previous one has delayed is late already. */
-    private static long waitUntil(long dueNanos) {
+    static long waitUntil(long dueNanos) {
         if (System.nanoTime() >= dueNanos) {
             return dueNanos;
         }
@@ -119,7 +119,7 @@ final class Load {
         return Arrays.copyOfRange(NOISE, from, from + valueBytes);
     }
 
-    private static void inThreads(int threads, IntConsumer work) throws InterruptedException, ExecutionException {
+    static void inThreads(int threads, IntConsumer work) throws InterruptedException, ExecutionException {
         List<FutureTask<Void>> tasks = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             int thread = i;

@@ -16,11 +16,13 @@ import java.util.Map;
  * arguments: STORE NODES FIRST_PORT DIRECTORY (INDEX | client)
  * input:     fill TABLE KEYS BYTES
  *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
+ *            listen KEYS RATE MILLIS (PID_TO_KILL | 0)
  * </pre>
  */
 public final class Main {
     private final Peer peer;
     private final Map<String, Load> loads = new HashMap<>();
+    private Listeners listeners;
 
     private Main(Peer peer) {
         this.peer = peer;
@@ -57,6 +59,13 @@ public final class Main {
     }
 
     private String answer(String[] words) throws Exception {
+        if (words[0].equals("listen")) {
+            if (listeners == null) {
+                listeners = new Listeners(peer.numbers(), Integer.parseInt(words[1]));
+            }
+            return listeners.run(
+                    Integer.parseInt(words[2]), Duration.ofMillis(Long.parseLong(words[3])), Long.parseLong(words[4]));
+        }
         Load load = loads.computeIfAbsent(
                 String.join(" ", words[1], words[2], words[3]),
                 unused -> new Load(peer.table(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3])));

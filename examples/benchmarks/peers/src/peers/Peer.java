@@ -13,6 +13,11 @@ interface Peer {
     /** Opens one of the tables that plan.py names. */
     Table table(String name);
 
+    /** Opens the table of listeners.py. */
+    default Numbers numbers() {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " has no listeners");
+    }
+
     static void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             Thread.sleep(100);
