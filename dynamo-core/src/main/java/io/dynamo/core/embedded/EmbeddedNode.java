@@ -83,7 +83,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     }
 
     /** Opens a store for a remote client. The cluster's definition counts, whatever this node has configured. */
-    ByteStore serve(String name, StoreMode mode, Executor answers) {
+    public ByteStore serve(String name, StoreMode mode, Executor answers) {
         Stores.checkName(name);
         return stores.serve(name, new NodeByteStore(core, name, mode, tokens), answers);
     }

@@ -57,7 +57,7 @@ final class ConvergencePhase {
         this.plan = plan;
     }
 
-    void run() {
+    void run(List<WatchChecker> watchers) {
         cluster.heal();
         cluster.runUntil(() -> !cluster.isAnyBusy(), LONGEST_WAIT);
         if (cluster.members().hasBegun()) {
@@ -93,6 +93,7 @@ final class ConvergencePhase {
         new MissedWriteChecker(cluster, checker, plan).judge();
         new AntiEntropyChecker(cluster, checker, plan).judge(healed);
         Simulation.keys(plan).forEach(this::converge);
+watchers.forEach(WatchChecker::awaitLastState);
         for (String key : Simulation.keys(plan)) {
             for (String id : cluster.ids()) {
                 probe(id, storeOf(key), keyOf(key));
@@ -100,6 +101,7 @@ final class ConvergencePhase {
         }
         cluster.run(QUIET);
         new TombstoneChecker(cluster, checker, plan).judge();
+watchers.forEach(WatchChecker::awaitLastState);
         judgeTrees();
         judgeTables();
     }

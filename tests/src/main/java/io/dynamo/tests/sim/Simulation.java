@@ -67,11 +67,11 @@ public final class Simulation {
      * @param seed the seed of all random decisions
      */
     public static Report run(long seed, String profile) {
-        return run(seed, Profiles.named(profile, seed));
+        return run(Plan.draw(seed, Profiles.named(profile, seed)), Profiles.hasWatchers(profile));
     }
 
     /**
-     * Simulates one seed with a custom profile.
+     * Simulates one seed with a custom profile, and without watchers.
      *
      * @param seed the seed of all random decisions
      */
@@ -79,11 +79,13 @@ public final class Simulation {
         return run(Plan.draw(seed, profile));
     }
 
-    static Report run(Plan plan) {
+static Report run(Plan plan) {return run(plan, false);}
+
+static Report run(Plan plan, boolean hasWatchers) {
         try {
             VirtualCluster cluster =
                     new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
-            return new Simulation(plan, cluster).run(clients -> {});
+            return new Simulation(plan, cluster).run(hasWatchers, clients -> {});
         } catch (RuntimeException e) {
             LOG.error(
                     "seed {}: the simulation failed with an exception; report it as a bug of the simulator",
@@ -94,11 +96,12 @@ public final class Simulation {
     }
 
     /** Runs the plan. Once the clients have started, {@code ownSteps} may let time pass and add faults. */
-    Report run(Consumer<List<SimulatedClient>> ownSteps) {
+    Report run(boolean hasWatchers, Consumer<List<SimulatedClient>> ownSteps) {
         promise();
         if (!cluster.settle() && isNetworkCalm()) {
             checker.violated("START the cluster did not become ready");
         }
+List<WatchChecker> watchers = hasWatchers ? WatchChecker.start(cluster, checker, plan) : List.of();
         Nemesis nemesis = new Nemesis(cluster, checker.history, plan);
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < plan.profile().workload().clients(); i++) {
@@ -118,7 +121,7 @@ public final class Simulation {
         if (plan.profile().equals(SimulationProfile.calm()) && checker.failures > 0) {
             checker.violated("CALM " + checker.failures + " operations failed without any fault");
         }
-        new ConvergencePhase(cluster, checker, plan).run();
+        new ConvergencePhase(cluster, checker, plan).run(watchers);
         List<String> violations = checker.judge();
         return new Report(
                 plan.seed(), violations, cluster.traceHash(), cluster.events(), healedNanos, timelines(violations));

@@ -10,6 +10,7 @@ import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualHosts;
 import io.dynamo.tests.sim.Simulation;
+import io.dynamo.tests.sim.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +50,7 @@ public final class Documents {
     private final Set<String> idle = new TreeSet<>();
     private final List<DocumentLoad> loads = new ArrayList<>();
     private final Map<String, Duration> clockErrors = new TreeMap<>();
+private final List<Watcher<Document>> watchers;
     private boolean doClocksJump;
     private boolean wasAnyClockAhead;
     private char nextId = 'a';
@@ -58,6 +60,7 @@ public final class Documents {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         cluster = new Deployment(hosts, "", false).seeds('a', 'b');
         story = new Story(hosts);
+watchers = Watcher.of(seed, hosts.scheduler(), () -> cluster.open().stream().map(cluster::node).toList());
     }
 
     /** Runs one seed. The report has the first violation, and the faults until then. */
@@ -73,6 +76,8 @@ public final class Documents {
         cluster.awaitReady();
         loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", false));
         loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", true));
+// Only one document is watched, so that the reads of watchers do not repair the other.
+watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size()))::watch);
         doClocksJump = random.nextInt(4) > 0;
         if (doClocksJump && random.nextBoolean()) {
             jumpClocks(cluster.running(), 1);
@@ -130,6 +135,7 @@ public final class Documents {
         loads.forEach(load -> load.awaitSettling(ids.get(1), wasAnyClockAhead));
         loads.forEach(load -> load.checkResult(ids.get(0)));
         loads.forEach(load -> load.checkDeleteBesideUpdate(ids.get(0), ids.get(1)));
+loads.forEach(load -> load.checkWatchers(ids.get(0)));
     }
 
     /** Moves one clock or all, ahead or back, or corrects them. */
@@ -182,6 +188,7 @@ public final class Documents {
     /** Lets time pass without events, and then gives the nodes two seconds to find each other. */
     private void suspend(Duration time, Duration loadDelay) {
         cluster.running().forEach(id -> hosts.pause(port(id), time));
+watchers.forEach(watcher -> watcher.pause(time));
         loads.forEach(load -> load.rest(time.plus(loadDelay)));
         cluster.run(time.plusSeconds(2));
     }

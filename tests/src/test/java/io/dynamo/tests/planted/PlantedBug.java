@@ -26,7 +26,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         RecoveryBugs.ALL,
                         MembershipBugs.ALL,
                         PurgeBugs.ALL,
-                        DocumentBugs.ALL)
+                        DocumentBugs.ALL, WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

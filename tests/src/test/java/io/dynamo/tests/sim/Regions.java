@@ -62,7 +62,7 @@ final class Regions {
         Regions run = new Regions(seed);
         List<String> violations;
         try {
-            Simulation.Report report = new Simulation(run.plan, run.cluster).run(run::steps);
+            Simulation.Report report = new Simulation(run.plan, run.cluster).run(true, run::steps);
             violations = report.violations();
             run.story.append(report.timelines());
         } catch (AssertionError | RuntimeException e) {

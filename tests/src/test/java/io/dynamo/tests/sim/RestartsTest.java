@@ -73,7 +73,7 @@ class RestartsTest {
         assertThat(checker.pruned()).isGreaterThan(N * RESTARTS / (2 * FORGETTING));
         // The final checks of any simulation: nothing is lost, all disks agree, and tombstones are purged.
         Operation operation = new Operation(0, 0, Verb.PUT, Plan.SIBLINGS, KEY, 0);
-        new ConvergencePhase(cluster, checker, new Plan(1, PROFILE, List.of(operation), 1, 0)).run();
+        new ConvergencePhase(cluster, checker, new Plan(1, PROFILE, List.of(operation), 1, 0)).run(List.of());
         assertThat(checker.judge()).isEmpty();
     }
 

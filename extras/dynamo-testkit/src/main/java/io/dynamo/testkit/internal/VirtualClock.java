@@ -15,7 +15,7 @@ public final class VirtualClock {
      * @param offMillis the initial error of the wall clock
      * @param driftPpm how much both clocks run fast, in millionths; negative for slow
      */
-    VirtualClock(long offMillis, long driftPpm) {
+    public VirtualClock(long offMillis, long driftPpm) {
         this.offMillis = offMillis;
         this.driftPpm = driftPpm;
     }

@@ -131,6 +131,10 @@ public final class VirtualHosts {
         scheduler.at(scheduler.nowNanos() + delay.toNanos(), null, task);
     }
 
+    public VirtualScheduler scheduler() {
+        return scheduler;
+    }
+
     /** {@return the number of events so far} */
     public long events() {
         return scheduler.happened();

@@ -27,7 +27,7 @@ public final class VirtualRuntime implements NodeRuntime {
     /**
      * @param name the node and its incarnation; each has its own random streams
      */
-    VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
+    public VirtualRuntime(VirtualScheduler scheduler, String name, VirtualClock clock) {
         this.scheduler = scheduler;
         this.name = name;
         this.clock = clock;
@@ -43,7 +43,7 @@ public final class VirtualRuntime implements NodeRuntime {
     }
 
     /** Pauses the whole process, like a long garbage collection, while its clocks continue. */
-    void pauseUntil(long virtualNanos) {
+    public void pauseUntil(long virtualNanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, virtualNanos);
     }
 

@@ -1,0 +1,108 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.core.versioning.ContextTokens;
+import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.testkit.internal.SeededRandom;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Checks that a watcher never goes back (BACK), and ends with what a read shows (WATCH). It may go back only if no member
+ * stores the newer state any more.
+ */
+final class WatchChecker {
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final Plan plan;
+    private final Watcher<String> watcher;
+    private final String name;
+    private final String store;
+    private final String key;
+    private final Reconciler<String> reconciler;
+    private List<String> shown = List.of();
+    // The contexts of all calls so far.
+    private CausalContext seen = CausalContext.EMPTY;
+
+    private WatchChecker(VirtualCluster cluster, InvariantChecker checker, Plan plan, Watcher<String> watcher, String name) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.plan = plan;
+        this.watcher = watcher;
+        this.name = name;
+        this.store = name.substring(0, name.indexOf('/'));
+        this.key = name.substring(store.length() + 1);
+        this.reconciler = store.equals(VirtualCluster.LWW_STORE) ? Reconciler.lastWriteWins() : Reconciler.siblings();
+        watcher.start(store, Codec.utf8(), reconciler, key, this::called);
+    }
+
+    /** Starts the watchers of a plan, each on one of its keys. */
+    static List<WatchChecker> start(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
+        List<String> keys = List.copyOf(Simulation.keys(plan));
+        SeededRandom random = new SeededRandom(plan.seed(), "watched");
+        List<WatchChecker> all = new ArrayList<>();
+        if (!keys.isEmpty()) {
+            for (Watcher<String> watcher : Watcher.<String>of(plan.seed(), cluster.scheduler(), () -> open(cluster))) {
+                all.add(new WatchChecker(cluster, checker, plan, watcher, keys.get(random.below(keys.size()))));
+            }
+        }
+        return all;
+    }
+
+    private static List<DynamoNode> open(VirtualCluster cluster) {
+        return cluster.ids().stream().map(cluster::node).filter(Objects::nonNull).toList();
+    }
+
+    private void called(ReadResult<String> read) {
+        CausalContext context = ((ContextTokens.Seen) read.context()).causal();
+        VersionSet stored = stored();
+        List<Version> current = DotLedger.visible(store, stored).versions();
+        boolean hasLostValue = current.stream()
+                .anyMatch(version -> shown.contains(text(version)) && !read.siblings().contains(text(version)) && seen.contains(version.dot()) && !context.contains(version.dot()));
+        boolean hasOldValue = read.siblings().stream()
+                .filter(value -> !shown.contains(value))
+                .filter(value -> current.stream().noneMatch(version -> text(version).equals(value)))
+                .anyMatch(value -> wasSeen(value, context));
+        if (hasLostValue || hasOldValue) {
+            checker.violated("BACK " + name + ": " + watcher + " got " + read.siblings() + " after " + shown + " at "
+                    + cluster.now().toMillis() + " ms, from " + read.answered() + "; the members store " + stored);
+        }
+        shown = read.siblings();
+        seen = seen.join(context);
+    }
+
+    /** A write that was executed twice has two versions, and the second may be news. */
+    private boolean wasSeen(String value, CausalContext context) {
+        List<Version> versions = checker.versionsOf(name, TestValues.numberIn(name, value));
+        return !versions.isEmpty() && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
+    }
+
+    private VersionSet stored() {
+        return cluster.ids().stream()
+                .filter(id -> !cluster.isOnOlderDisk(id))
+                .map(id -> AntiEntropyChecker.onDisk(cluster, plan, id, name))
+                .reduce(VersionSet.EMPTY, VersionSet::merge);
+    }
+
+    private static String text(Version version) {
+        byte[] value = version.value();
+        return value == null ? "" : new String(value, StandardCharsets.UTF_8);
+    }
+
+    /** Waits until the watcher has what a read of all owners shows. Nobody may write meanwhile. */
+    void awaitLastState() {
+        List<String> expected = open(cluster).get(0).store(store, Codec.utf8(), reconciler).get(key, Option.r(plan.profile().shape().n())).siblings();
+        if (!cluster.runUntil(() -> shown.equals(expected) && watcher.isHealthy(), Watcher.LIMIT)) {
+            checker.violated("WATCH " + name + ": " + watcher + " ends with " + shown + ", but a read shows " + expected);
+        }
+    }
+}

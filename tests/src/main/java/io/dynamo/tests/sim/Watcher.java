@@ -1,0 +1,173 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.Store;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.Watch;
+import io.dynamo.api.WriteResult;
+import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.internal.OperationLimit;
+import io.dynamo.internal.Stores;
+import io.dynamo.spi.ByteStore;
+import io.dynamo.api.admin.StoreMode;
+import io.dynamo.testkit.internal.SeededRandom;
+import io.dynamo.testkit.internal.VirtualClock;
+import io.dynamo.testkit.internal.VirtualRuntime;
+import io.dynamo.testkit.internal.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the product's watch in a process of its own, so that it outlives any node. Each read and wait goes to a random
+ * node, even one that is cut off.
+ */
+public final class Watcher<V> {
+    /** The time in which the last state must arrive: one poll, and one read that fails. */
+    public static final Duration LIMIT = Duration.ofSeconds(8);
+
+    private static final long TIMEOUT_NANOS = 1_000_000_000L;
+    private static final long RESERVE_NANOS = 100_000_000L;
+    private static final int TRIES_MAX = 1_000;
+
+    private final VirtualScheduler scheduler;
+    private final String name;
+    private final boolean losesWakeUps;
+    private final Supplier<List<DynamoNode>> nodes;
+    private final VirtualRuntime runtime;
+    private final SeededRandom random;
+    private @Nullable Watch watch;
+    private @Nullable ReadResult<V> last;
+
+    private Watcher(VirtualScheduler scheduler, String name, boolean losesWakeUps, Supplier<List<DynamoNode>> nodes) {
+        this.scheduler = scheduler;
+        this.name = name;
+        this.losesWakeUps = losesWakeUps;
+        this.nodes = nodes;
+        this.runtime = new VirtualRuntime(scheduler, name, new VirtualClock(0, 0));
+        this.random = scheduler.random(name);
+    }
+
+    /**
+     * Returns the two watchers of a seed. One loses every wake-up, and in one seed of four both do. Another seed of four
+     * has no watchers, since their reads repair replicas and could hide a bug.
+     *
+     * @param nodes returns the nodes that are open
+     */
+    public static <V> List<Watcher<V>> of(long seed, VirtualScheduler scheduler, Supplier<List<DynamoNode>> nodes) {
+        return seed % 4 == 3
+                ? List.of()
+                : List.of(new Watcher<>(scheduler, "watcher-0", seed % 4 == 2, nodes), new Watcher<>(scheduler, "watcher-1", true, nodes));
+    }
+
+    /** Lets time pass until the listener has its first value. An exception of the listener ends the run. */
+    public void start(String storeName, Codec<V> codec, Reconciler<V> reconciler, String key, Consumer<ReadResult<V>> listener) {
+        Stores stores = new Stores(runtime, new OperationLimit(100, "client.in-flight", () -> {}), runtime::wallMillis, this::fail, AnyNode::new);
+        Store<V> store = stores.open(storeName, codec, reconciler);
+        for (int tries = 1; watch == null; tries++) {
+            try {
+                watch = store.watch(key, listener.andThen(read -> last = read));
+            } catch (DynamoException e) {
+                if (tries == TRIES_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void fail(String warning, Throwable cause) {
+        scheduler.at(scheduler.nowNanos(), null, () -> {
+            throw new AssertionError("WATCH " + name + ", " + warning + ": " + cause, cause);
+        });
+    }
+
+    /** Suspends the process. */
+    public void pause(Duration time) {
+        runtime.pauseUntil(scheduler.nowNanos() + time.toNanos());
+    }
+
+    /** Returns what the listener got last. */
+    public ReadResult<V> last() {
+        return Objects.requireNonNull(last);
+    }
+
+    /** Returns whether the watch reports no problem. */
+    public boolean isHealthy() {
+        return Objects.requireNonNull(watch).problem().isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return name + (losesWakeUps ? " without wake-ups" : "") + (watch == null ? "" : watch.problem().map(why -> " (" + why + ")").orElse(""));
+    }
+
+    private final class AnyNode implements ByteStore {
+        private final String store;
+        private final StoreMode mode;
+
+        AnyNode(String store, StoreMode mode) {
+            this.store = store;
+            this.mode = mode;
+        }
+
+        @Override
+        public CompletableFuture<Siblings> get(String key, RequestOptions options, long leftNanos) {
+            return call(leftNanos, node -> node.get(key, options, leftNanos));
+        }
+
+        @Override
+        public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
+            return call(leftNanos, node -> node.getComplete(key, leftNanos));
+        }
+
+        @Override
+        public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
+            return losesWakeUps ? runtime.delay(nanos).thenApply(over -> seen) : call(nanos, node -> node.awaitChange(key, seen, nanos));
+        }
+
+        private <T> CompletableFuture<T> call(long nanos, Function<ByteStore, CompletableFuture<T>> request) {
+            List<DynamoNode> open = nodes.get();
+            CompletableFuture<T> answer = open.isEmpty()
+                    ? new CompletableFuture<>()
+                    : request.apply(((EmbeddedNode) open.get(random.below(open.size()))).serve(store, mode, runtime.answers())).copy();
+            var timer = runtime.schedule(nanos + RESERVE_NANOS, () -> answer.completeExceptionally(new UnavailableException("no answer")));
+            return answer.whenComplete((done, failure) -> timer.cancel());
+        }
+
+        @Override
+        public long generation() {
+            return 0;
+        }
+
+        @Override
+        public long timeoutNanos(RequestOptions options, boolean isWrite) {
+            return TIMEOUT_NANOS;
+        }
+
+        @Override
+        public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Page<String>> keys(byte[] page, RequestOptions options, long leftNanos) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in watches. */
+final class WatchBugs {
+    private WatchBugs() {}
+
+    static final List<PlantedBug> ALL = List.of(
+            PlantedBug.named("a watch reads only when it is woken")
+                    .in("KeyWatch", "session == seen ? retryAtNanos :", "session == seen ? Long.MAX_VALUE / 2 :")
+                    .breaks("WATCH")
+                    .inProfile("regions"),
+            PlantedBug.named("a watch passes on no delete")
+                    .in("KeyWatch", "Fingerprint.of(read).equals(shown)", "read.values().isEmpty() || Fingerprint.of(read).equals(shown)")
+                    .breaks("WATCH")
+                    .inProfile("deletes"),
+            PlantedBug.named("a watch reads one replica, without a session")
+                    .in("KeyWatch", "get(Option.session(session))", "get(Option.r(1))")
+                    .breaks("BACK")
+                    .inProfile("regions"));
+}
