@@ -153,10 +153,11 @@ public final class KeyWatch<V, T> implements Watch {
      * that answered are stale. Only all members together know which. Two owners are enough if the values are unchanged.
      */
     private CompletableFuture<Siblings> confirm(Siblings doubted) {
-        Option owners = Option.pr(Math.min(2, doubted.answered().size()));
         long timeoutNanos = store.bytes.timeoutNanos(RequestOptions.of(Verb.GET, options()), false);
-        return (isShown(doubted) ? get(Option.session(seen), owners) : completedFuture(doubted))
-                .thenCompose(read -> isShown(read)
+        return (isShown(doubted) ? get(Option.session(seen), Option.pr(2)) : completedFuture(doubted))
+                // The store may have only one owner.
+                .exceptionally(failure -> null)
+                .thenCompose(read -> read != null && isShown(read)
                         ? completedFuture(read)
                         : store.bytes.getComplete(key, timeoutNanos).thenApply(CompleteRead::siblings));
     }

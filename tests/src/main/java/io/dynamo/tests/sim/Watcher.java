@@ -50,7 +50,7 @@ public final class Watcher<V> {
     private @Nullable Watch watch;
     private @Nullable ReadResult<V> last;
 
-    private Watcher(VirtualScheduler scheduler, String name, boolean losesWakeUps, Supplier<List<DynamoNode>> nodes) {
+    Watcher(VirtualScheduler scheduler, String name, boolean losesWakeUps, Supplier<List<DynamoNode>> nodes) {
         this.scheduler = scheduler;
         this.name = name;
         this.losesWakeUps = losesWakeUps;
