@@ -6,6 +6,7 @@ import contextlib
 import plan
 from cluster import TARGET, Cluster
 
+PEERS = {peer.name: peer for peer in (plan.DYNAMO, plan.HAZELCAST)}
 KEYS = 200
 CALM_RATE = 200
 BUSY_RATE = 1000
@@ -18,13 +19,14 @@ def print_row(cluster, case, result):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser.add_argument("--peers", nargs="+", choices=list(PEERS), default=list(PEERS), help="only these")
     parser.add_argument("--warm", type=int, default=60, help="seconds of load before a cluster is measured")
     parser.add_argument("--seconds", type=float, default=6, help="length of a sample")
     parser.add_argument("--kills", type=int, default=3, help="the members are killed in turn, and started again")
     options = parser.parse_args()
     TARGET.mkdir(exist_ok=True)
     with contextlib.ExitStack() as stack:
-        clusters = [stack.enter_context(Cluster(peer)) for peer in (plan.DYNAMO, plan.HAZELCAST)]
+        clusters = [stack.enter_context(Cluster(PEERS[name])) for name in options.peers]
         for cluster in clusters:
             cluster.start()
             cluster.listen(KEYS, BUSY_RATE, options.warm)

@@ -93,7 +93,7 @@ final class ConvergencePhase {
         new MissedWriteChecker(cluster, checker, plan).judge();
         new AntiEntropyChecker(cluster, checker, plan).judge(healed);
         Simulation.keys(plan).forEach(this::converge);
-watchers.forEach(WatchChecker::awaitLastState);
+        watchers.forEach(WatchChecker::awaitLastState);
         for (String key : Simulation.keys(plan)) {
             for (String id : cluster.ids()) {
                 probe(id, storeOf(key), keyOf(key));
@@ -101,7 +101,7 @@ watchers.forEach(WatchChecker::awaitLastState);
         }
         cluster.run(QUIET);
         new TombstoneChecker(cluster, checker, plan).judge();
-watchers.forEach(WatchChecker::awaitLastState);
+        watchers.forEach(WatchChecker::awaitLastState);
         judgeTrees();
         judgeTables();
     }

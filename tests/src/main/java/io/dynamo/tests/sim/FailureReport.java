@@ -18,12 +18,15 @@ final class FailureReport {
     static String of(long seed, String profile) {
         Plan plan = Plan.draw(seed, Profiles.named(profile, seed));
         boolean hasWatchers = Profiles.hasWatchers(profile);
-Simulation.Report report = Simulation.run(plan, hasWatchers);
+        Simulation.Report report = Simulation.run(plan, hasWatchers);
         if (report.violations().isEmpty()) {
             return "seed " + seed + " of profile " + profile + ": no violation";
         }
-        Shrinker.Shrunk shrunk =
-                Shrinker.shrink(plan.until(report.healedNanos()), report, SHRINKING_RUNS_MAX, fewer -> Simulation.run(fewer, hasWatchers));
+        Shrinker.Shrunk shrunk = Shrinker.shrink(
+                plan.until(report.healedNanos()),
+                report,
+                SHRINKING_RUNS_MAX,
+                fewer -> Simulation.run(fewer, hasWatchers));
         StringBuilder text = new StringBuilder("seed " + seed + " of profile " + profile + "\n");
         report.violations()
                 .forEach(violation -> text.append("  ").append(violation).append('\n'));

@@ -136,7 +136,9 @@ final class InvariantChecker {
         return shape.n() > 1 && core != null && core.health().missing().isEmpty();
     }
 
-List<Version> versionsOf(String key, int number) {return ledger.versionsOf(key, number);}
+    List<Version> versionsOf(String key, int number) {
+        return ledger.versionsOf(key, number);
+    }
 
     ExpiryChecker expiry() {
         return expiry;

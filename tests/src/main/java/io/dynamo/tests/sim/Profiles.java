@@ -59,7 +59,9 @@ final class Profiles {
         this.pruning = new SeededRandom(seed, "forgetting");
     }
 
-static boolean hasWatchers(String name) {return name.equals("deletes") || name.equals("growing");}
+    static boolean hasWatchers(String name) {
+        return name.equals("deletes") || name.equals("growing");
+    }
 
     static SimulationProfile named(String name, long seed) {
         Profiles drawn = new Profiles(seed);

@@ -79,9 +79,11 @@ public final class Simulation {
         return run(Plan.draw(seed, profile));
     }
 
-static Report run(Plan plan) {return run(plan, false);}
+    static Report run(Plan plan) {
+        return run(plan, false);
+    }
 
-static Report run(Plan plan, boolean hasWatchers) {
+    static Report run(Plan plan, boolean hasWatchers) {
         try {
             VirtualCluster cluster =
                     new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
@@ -101,7 +103,7 @@ static Report run(Plan plan, boolean hasWatchers) {
         if (!cluster.settle() && isNetworkCalm()) {
             checker.violated("START the cluster did not become ready");
         }
-List<WatchChecker> watchers = hasWatchers ? WatchChecker.start(cluster, checker, plan) : List.of();
+        List<WatchChecker> watchers = hasWatchers ? WatchChecker.start(cluster, checker, plan) : List.of();
         Nemesis nemesis = new Nemesis(cluster, checker.history, plan);
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < plan.profile().workload().clients(); i++) {

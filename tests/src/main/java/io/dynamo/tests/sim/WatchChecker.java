@@ -5,8 +5,8 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
-import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.testkit.internal.SeededRandom;
@@ -33,7 +33,8 @@ final class WatchChecker {
     // The contexts of all calls so far.
     private CausalContext seen = CausalContext.EMPTY;
 
-    private WatchChecker(VirtualCluster cluster, InvariantChecker checker, Plan plan, Watcher<String> watcher, String name) {
+    private WatchChecker(
+            VirtualCluster cluster, InvariantChecker checker, Plan plan, Watcher<String> watcher, String name) {
         this.cluster = cluster;
         this.checker = checker;
         this.plan = plan;
@@ -59,7 +60,10 @@ final class WatchChecker {
     }
 
     private static List<DynamoNode> open(VirtualCluster cluster) {
-        return cluster.ids().stream().map(cluster::node).filter(Objects::nonNull).toList();
+        return cluster.ids().stream()
+                .map(cluster::node)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private void called(ReadResult<String> read) {
@@ -67,10 +71,14 @@ final class WatchChecker {
         VersionSet stored = stored();
         List<Version> current = DotLedger.visible(store, stored).versions();
         boolean hasLostValue = current.stream()
-                .anyMatch(version -> shown.contains(text(version)) && !read.siblings().contains(text(version)) && seen.contains(version.dot()) && !context.contains(version.dot()));
+                .anyMatch(version -> shown.contains(text(version))
+                        && !read.siblings().contains(text(version))
+                        && seen.contains(version.dot())
+                        && !context.contains(version.dot()));
         boolean hasOldValue = read.siblings().stream()
                 .filter(value -> !shown.contains(value))
-                .filter(value -> current.stream().noneMatch(version -> text(version).equals(value)))
+                .filter(value ->
+                        current.stream().noneMatch(version -> text(version).equals(value)))
                 .anyMatch(value -> wasSeen(value, context));
         if (hasLostValue || hasOldValue) {
             checker.violated("BACK " + name + ": " + watcher + " got " + read.siblings() + " after " + shown + " at "
@@ -83,7 +91,8 @@ final class WatchChecker {
     /** A write that was executed twice has two versions, and the second may be news. */
     private boolean wasSeen(String value, CausalContext context) {
         List<Version> versions = checker.versionsOf(name, TestValues.numberIn(name, value));
-        return !versions.isEmpty() && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
+        return !versions.isEmpty()
+                && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
     }
 
     private VersionSet stored() {
@@ -100,9 +109,14 @@ final class WatchChecker {
 
     /** Waits until the watcher has what a read of all owners shows. Nobody may write meanwhile. */
     void awaitLastState() {
-        List<String> expected = open(cluster).get(0).store(store, Codec.utf8(), reconciler).get(key, Option.r(plan.profile().shape().n())).siblings();
+        List<String> expected = open(cluster)
+                .get(0)
+                .store(store, Codec.utf8(), reconciler)
+                .get(key, Option.r(plan.profile().shape().n()))
+                .siblings();
         if (!cluster.runUntil(() -> shown.equals(expected) && watcher.isHealthy(), Watcher.LIMIT)) {
-            checker.violated("WATCH " + name + ": " + watcher + " ends with " + shown + ", but a read shows " + expected);
+            checker.violated(
+                    "WATCH " + name + ": " + watcher + " ends with " + shown + ", but a read shows " + expected);
         }
     }
 }

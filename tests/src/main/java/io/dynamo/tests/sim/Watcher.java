@@ -11,11 +11,11 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.internal.Stores;
 import io.dynamo.spi.ByteStore;
-import io.dynamo.api.admin.StoreMode;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.VirtualClock;
 import io.dynamo.testkit.internal.VirtualRuntime;
@@ -68,12 +68,20 @@ public final class Watcher<V> {
     public static <V> List<Watcher<V>> of(long seed, VirtualScheduler scheduler, Supplier<List<DynamoNode>> nodes) {
         return seed % 4 == 3
                 ? List.of()
-                : List.of(new Watcher<>(scheduler, "watcher-0", seed % 4 == 2, nodes), new Watcher<>(scheduler, "watcher-1", true, nodes));
+                : List.of(
+                        new Watcher<>(scheduler, "watcher-0", seed % 4 == 2, nodes),
+                        new Watcher<>(scheduler, "watcher-1", true, nodes));
     }
 
     /** Lets time pass until the listener has its first value. An exception of the listener ends the run. */
-    public void start(String storeName, Codec<V> codec, Reconciler<V> reconciler, String key, Consumer<ReadResult<V>> listener) {
-        Stores stores = new Stores(runtime, new OperationLimit(100, "client.in-flight", () -> {}), runtime::wallMillis, this::fail, AnyNode::new);
+    public void start(
+            String storeName, Codec<V> codec, Reconciler<V> reconciler, String key, Consumer<ReadResult<V>> listener) {
+        Stores stores = new Stores(
+                runtime,
+                new OperationLimit(100, "client.in-flight", () -> {}),
+                runtime::wallMillis,
+                this::fail,
+                AnyNode::new);
         Store<V> store = stores.open(storeName, codec, reconciler);
         for (int tries = 1; watch == null; tries++) {
             try {
@@ -109,7 +117,11 @@ public final class Watcher<V> {
 
     @Override
     public String toString() {
-        return name + (losesWakeUps ? " without wake-ups" : "") + (watch == null ? "" : watch.problem().map(why -> " (" + why + ")").orElse(""));
+        return name
+                + (losesWakeUps ? " without wake-ups" : "")
+                + (watch == null
+                        ? ""
+                        : watch.problem().map(why -> " (" + why + ")").orElse(""));
     }
 
     private final class AnyNode implements ByteStore {
@@ -133,15 +145,20 @@ public final class Watcher<V> {
 
         @Override
         public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
-            return losesWakeUps ? runtime.delay(nanos).thenApply(over -> seen) : call(nanos, node -> node.awaitChange(key, seen, nanos));
+            return losesWakeUps
+                    ? runtime.delay(nanos).thenApply(over -> seen)
+                    : call(nanos, node -> node.awaitChange(key, seen, nanos));
         }
 
         private <T> CompletableFuture<T> call(long nanos, Function<ByteStore, CompletableFuture<T>> request) {
             List<DynamoNode> open = nodes.get();
             CompletableFuture<T> answer = open.isEmpty()
                     ? new CompletableFuture<>()
-                    : request.apply(((EmbeddedNode) open.get(random.below(open.size()))).serve(store, mode, runtime.answers())).copy();
-            var timer = runtime.schedule(nanos + RESERVE_NANOS, () -> answer.completeExceptionally(new UnavailableException("no answer")));
+                    : request.apply(((EmbeddedNode) open.get(random.below(open.size())))
+                                    .serve(store, mode, runtime.answers()))
+                            .copy();
+            var timer = runtime.schedule(
+                    nanos + RESERVE_NANOS, () -> answer.completeExceptionally(new UnavailableException("no answer")));
             return answer.whenComplete((done, failure) -> timer.cancel());
         }
 
@@ -166,7 +183,8 @@ public final class Watcher<V> {
         }
 
         @Override
-        public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        public CompletableFuture<Page<Scanned>> scan(
+                String prefix, byte[] page, RequestOptions options, long leftNanos) {
             throw new UnsupportedOperationException();
         }
     }

@@ -100,20 +100,20 @@ final class DocumentChecker {
         check(reader, document);
     }
 
-/** Returns a check for the documents that one watcher gets. Each must follow from all earlier ones. */
-Consumer<Document> watcher() {
-BitSet past = new BitSet();
-BitSet gone = new BitSet();
-return document -> {
-Write reader = new Write(-1, "a watch", clock.get());
-read(reader, document);
-reader.past.or(past);
-reader.gone.or(gone);
-check(reader, document);
-past.or(reader.past);
-gone.or(reader.gone);
-};
-}
+    /** Returns a check for the documents that one watcher gets. Each must follow from all earlier ones. */
+    Consumer<Document> watcher() {
+        BitSet past = new BitSet();
+        BitSet gone = new BitSet();
+        return document -> {
+            Write reader = new Write(-1, "a watch", clock.get());
+            read(reader, document);
+            reader.past.or(past);
+            reader.gone.or(gone);
+            check(reader, document);
+            past.or(reader.past);
+            gone.or(reader.gone);
+        };
+    }
 
     Document update(Write write, Document old) {
         int digit = write.number / SUMS_AT_ONCE % ADDS_PER_SUM;

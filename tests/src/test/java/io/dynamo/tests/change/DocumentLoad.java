@@ -11,16 +11,16 @@ import io.dynamo.api.document.Document;
 import io.dynamo.testkit.internal.VirtualHosts;
 import io.dynamo.tests.change.DocumentChecker.Fate;
 import io.dynamo.tests.change.DocumentChecker.Write;
+import io.dynamo.tests.sim.Watcher;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import io.dynamo.tests.sim.Watcher;
-import java.util.ArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -43,7 +43,7 @@ final class DocumentLoad {
     final String key;
     private final boolean hasDeletes;
     private final DocumentChecker checker;
-private final List<Watcher<Document>> watchers = new ArrayList<>();
+    private final List<Watcher<Document>> watchers = new ArrayList<>();
     private Duration restsUntil = Duration.ZERO;
     private boolean isRunning = true;
     private int deductions;
@@ -61,23 +61,31 @@ private final List<Watcher<Document>> watchers = new ArrayList<>();
         tick();
     }
 
-void watch(Watcher<Document> watcher) {
-Consumer<Document> check = checker.watcher();
-watcher.start(STORE, Document.CODEC, Document.RECONCILER, key, read -> check.accept(read.value().orElse(Document.EMPTY)));
-watchers.add(watcher);
-}
+    void watch(Watcher<Document> watcher) {
+        Consumer<Document> check = checker.watcher();
+        watcher.start(
+                STORE,
+                Document.CODEC,
+                Document.RECONCILER,
+                key,
+                read -> check.accept(read.value().orElse(Document.EMPTY)));
+        watchers.add(watcher);
+    }
 
-/** Waits until the watchers have what a read of all owners shows. */
-void checkWatchers(String through) {
-Optional<Document> expected = hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value();
-Duration end = hosts.now().plus(Watcher.LIMIT);
-for (Watcher<Document> watcher : watchers) {
-while (!watcher.last().value().equals(expected) || !watcher.isHealthy()) {
-assertThat(hosts.now()).withFailMessage(() -> "WATCH " + key + ": " + watcher + " does not end with what a read shows").isLessThan(end);
-cluster.run(Duration.ofMillis(100));
-}
-}
-}
+    /** Waits until the watchers have what a read of all owners shows. */
+    void checkWatchers(String through) {
+        Optional<Document> expected =
+                hosts.await(store(through).get(key, FROM_ALL_OWNERS)).value();
+        Duration end = hosts.now().plus(Watcher.LIMIT);
+        for (Watcher<Document> watcher : watchers) {
+            while (!watcher.last().value().equals(expected) || !watcher.isHealthy()) {
+                assertThat(hosts.now())
+                        .withFailMessage(() -> "WATCH " + key + ": " + watcher + " does not end with what a read shows")
+                        .isLessThan(end);
+                cluster.run(Duration.ofMillis(100));
+            }
+        }
+    }
 
     /** Starts no write for a time. */
     void rest(Duration time) {

@@ -50,7 +50,7 @@ public final class Documents {
     private final Set<String> idle = new TreeSet<>();
     private final List<DocumentLoad> loads = new ArrayList<>();
     private final Map<String, Duration> clockErrors = new TreeMap<>();
-private final List<Watcher<Document>> watchers;
+    private final List<Watcher<Document>> watchers;
     private boolean doClocksJump;
     private boolean wasAnyClockAhead;
     private char nextId = 'a';
@@ -60,7 +60,10 @@ private final List<Watcher<Document>> watchers;
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         cluster = new Deployment(hosts, "", false).seeds('a', 'b');
         story = new Story(hosts);
-watchers = Watcher.of(seed, hosts.scheduler(), () -> cluster.open().stream().map(cluster::node).toList());
+        watchers = Watcher.of(
+                seed,
+                hosts.scheduler(),
+                () -> cluster.open().stream().map(cluster::node).toList());
     }
 
     /** Runs one seed. The report has the first violation, and the faults until then. */
@@ -76,8 +79,8 @@ watchers = Watcher.of(seed, hosts.scheduler(), () -> cluster.open().stream().map
         cluster.awaitReady();
         loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", false));
         loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", true));
-// Only one document is watched, so that the reads of watchers do not repair the other.
-watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size()))::watch);
+        // Only one document is watched, so that the reads of watchers do not repair the other.
+        watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size()))::watch);
         doClocksJump = random.nextInt(4) > 0;
         if (doClocksJump && random.nextBoolean()) {
             jumpClocks(cluster.running(), 1);
@@ -135,7 +138,7 @@ watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size(
         loads.forEach(load -> load.awaitSettling(ids.get(1), wasAnyClockAhead));
         loads.forEach(load -> load.checkResult(ids.get(0)));
         loads.forEach(load -> load.checkDeleteBesideUpdate(ids.get(0), ids.get(1)));
-loads.forEach(load -> load.checkWatchers(ids.get(0)));
+        loads.forEach(load -> load.checkWatchers(ids.get(0)));
     }
 
     /** Moves one clock or all, ahead or back, or corrects them. */
@@ -188,7 +191,7 @@ loads.forEach(load -> load.checkWatchers(ids.get(0)));
     /** Lets time pass without events, and then gives the nodes two seconds to find each other. */
     private void suspend(Duration time, Duration loadDelay) {
         cluster.running().forEach(id -> hosts.pause(port(id), time));
-watchers.forEach(watcher -> watcher.pause(time));
+        watchers.forEach(watcher -> watcher.pause(time));
         loads.forEach(load -> load.rest(time.plus(loadDelay)));
         cluster.run(time.plusSeconds(2));
     }

@@ -26,7 +26,8 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         RecoveryBugs.ALL,
                         MembershipBugs.ALL,
                         PurgeBugs.ALL,
-                        DocumentBugs.ALL, WatchBugs.ALL)
+                        DocumentBugs.ALL,
+                        WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -12,11 +12,15 @@ final class WatchBugs {
                     .breaks("WATCH")
                     .inProfile("regions"),
             PlantedBug.named("a watch passes on no delete")
-                    .in("KeyWatch", "Fingerprint.of(read).equals(shown)", "read.values().isEmpty() || Fingerprint.of(read).equals(shown)")
+                    .in(
+                            "KeyWatch",
+                            "Arrays.equals(hash(read), shown)",
+                            "read.values().isEmpty() || Arrays.equals(hash(read), shown)")
                     .breaks("WATCH")
                     .inProfile("deletes"),
             PlantedBug.named("a watch reads one replica, without a session")
                     .in("KeyWatch", "get(Option.session(session))", "get(Option.r(1))")
                     .breaks("BACK")
-                    .inProfile("regions"));
+                    .inProfile("regions")
+                    .failsTest("MovingWatcherTest", "deletedValue_staysAway_afterASiteThatNeverHadIt"));
 }

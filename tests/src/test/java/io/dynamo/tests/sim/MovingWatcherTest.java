@@ -17,7 +17,13 @@ import org.junit.jupiter.api.Test;
 class MovingWatcherTest {
     private static final Codec<String> CODEC = Codec.utf8();
 
-    private final VirtualCluster cluster = VirtualCluster.start(1, 3, DynamoConfig.empty().with("storage.engine", "rocksdb").with("stores.notes.r", 1).with("stores.notes.w", 1));
+    private final VirtualCluster cluster = VirtualCluster.start(
+            1,
+            3,
+            DynamoConfig.empty()
+                    .with("storage.engine", "rocksdb")
+                    .with("stores.notes.r", 1)
+                    .with("stores.notes.w", 1));
     private final List<String> calls = new ArrayList<>();
     private String site = "a";
 
@@ -26,8 +32,14 @@ class MovingWatcherTest {
         Store<String> notes = cluster.open("a").store("notes", CODEC, Reconciler.siblings());
         cluster.isolate("c");
         notes.put("key", "old", Option.w(2));
-        Watcher<String> watcher = new Watcher<>(cluster.scheduler(), "watcher", false, () -> List.of(cluster.node(site)));
-        watcher.start("notes", CODEC, Reconciler.siblings(), "key", read -> calls.add(read.value().orElse("none")));
+        Watcher<String> watcher =
+                new Watcher<>(cluster.scheduler(), "watcher", false, () -> List.of(cluster.node(site)));
+        watcher.start(
+                "notes",
+                CODEC,
+                Reconciler.siblings(),
+                "key",
+                read -> calls.add(read.value().orElse("none")));
         cluster.isolate("b");
         notes.delete("key");
         // Longer than a session lasts.

@@ -34,7 +34,7 @@ class SimSafetyTest {
     @MethodSource("found")
     @Tag("deep")
     void regressionSeed_findsNoViolation(String profile, long seed, String what) {
-// Without watchers, which would give these seeds other runs.
+        // Without watchers, which would give these seeds other runs.
         assertThat(Simulation.run(seed, Profiles.named(profile, seed)).violations())
                 .as("found once: %s", what)
                 .isEmpty();
