@@ -3,6 +3,7 @@ package io.dynamo.client;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
+import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.spi.Address;
 import io.dynamo.testkit.FreePorts;
 import io.grpc.Grpc;
@@ -32,6 +33,13 @@ record Clusters(LocalCluster cluster, int firstPort) implements AutoCloseable {
 
     Address address(String node) {
         return new Address("127.0.0.1", port(node));
+    }
+
+    /** Returns the number of waits that all nodes hold. */
+    int waits() {
+        return cluster.nodes().stream()
+                .mapToInt(node -> ((EmbeddedNode) node).core().waitCount())
+                .sum();
     }
 
     /** Opens a plain gRPC channel, as a client in another language would. */

@@ -3,8 +3,11 @@ package io.dynamo.client;
 import static io.dynamo.testkit.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.proto.Mode;
 import io.dynamo.testkit.ChildProcess;
@@ -18,10 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the waits of a client, at two nodes that never answer one. */
+/** Tests the waits of a client. The two scripted nodes never answer one. */
 class WaitCallIT {
 
     private static final Duration LONG = Duration.ofDays(1);
+    private static final Duration BEFORE_THE_END = Duration.ofSeconds(20);
 
     private final ScriptedNode first = new ScriptedNode();
     private final ScriptedNode second = new ScriptedNode();
@@ -30,8 +34,11 @@ class WaitCallIT {
     WaitCallIT() throws IOException {
         first.ring(List.of(first, second));
         second.ring(List.of(first, second));
-        connection = Connection.open(
-                ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:" + first.port()))), true);
+        connection = connect(first.port());
+    }
+
+    private static Connection connect(int port) {
+        return Connection.open(ClientSettings.read(DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:" + port))), true);
     }
 
     @AfterEach
@@ -58,6 +65,44 @@ class WaitCallIT {
         first.close();
 
         assertFails(wait, "wait: ");
+    }
+
+    @Test
+    @Tag("deep")
+    void waits_atARealNode_endWithAPut_aCancel_andTheEndOfTheClientOrNode() {
+        try (Clusters node = Clusters.open(1, "request.timeout", "10s")) {
+            Store<String> store = node.cluster().node("a").store("s", Codec.utf8(), Reconciler.siblings());
+            Connection staying = connect(node.port("a"));
+            Connection leaving = connect(node.port("a"));
+            try {
+                Context seen = store.get("k").context();
+                CompletableFuture<Context> woken = held(node, staying, seen);
+                Context written = store.put("k", "v", seen).context();
+                assertThat(woken.join()).isNotEqualTo(seen);
+
+                held(node, staying, written).cancel(false);
+                patiently("the cancel").atMost(BEFORE_THE_END).until(() -> node.waits() == 0);
+
+                CompletableFuture<Context> left = held(node, leaving, written);
+                leaving.close();
+                assertFails(left, "wait: ");
+                patiently("the end of the stream").atMost(BEFORE_THE_END).until(() -> node.waits() == 0);
+
+                CompletableFuture<Context> last = held(node, staying, written);
+                node.cluster().node("a").close();
+                patiently("the stop").atMost(BEFORE_THE_END).until(last::isDone);
+            } finally {
+                staying.close();
+                leaving.close();
+            }
+        }
+    }
+
+    private static CompletableFuture<Context> held(Clusters node, Connection client, Context seen) {
+        CompletableFuture<Context> wait = new RemoteByteStore(client, "s", Mode.MODE_SIBLINGS, 0)
+                .awaitChange("k", seen, BEFORE_THE_END.plusSeconds(9).toNanos());
+        patiently("the wait").until(() -> node.waits() == 1);
+        return wait;
     }
 
     private CompletableFuture<Context> await(Duration time) {
