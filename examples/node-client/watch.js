@@ -31,6 +31,8 @@ async function watch(listener) {
   for (;;) {
     try {
       const found = await read(session);
+      // A node whose clock is behind still returns a record that has expired at another.
+      if (last && !last.json && found.context.equals(last.context)) found.json = last.json;
       if (!last || found.json !== last.json) listener(found.json);
       last = found;
       // The pause limits the reads of a key that changes all the time.

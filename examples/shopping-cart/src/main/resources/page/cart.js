@@ -152,16 +152,17 @@ function show(cart) {
   render();
 }
 
-/** Keeps one stream open, through shopper 1's node if it serves. Each new stream begins with the current cart. */
+/** Keeps one stream open, through shopper 1's node if it serves. A new stream may begin with an older cart, so an open one stays otherwise. */
 function follow() {
   const serving = state.nodes.filter((health) => health.serving && !state.changing[health.node]).map((health) => health.node);
-  const node = serving.find((id) => id === state.shoppers[0].node) ?? serving[0];
+  const node = serving.find((id) => id === state.shoppers[0].node) ?? state.stream?.node ?? serving[0];
   // A browser has only six connections to a host, so a hidden tab keeps none.
   if (document.hidden || node !== state.stream?.node) unfollow();
   if (!node) state.unreadable = state.nodes.some((health) => health.live) ? "too few nodes answer" : "no node is running";
   if (document.hidden || !node || state.stream) return;
   const events = new EventSource(`/events${cartPath()}?node=${node}`);
   events.onmessage = (event) => show(JSON.parse(event.data));
+  events.addEventListener("problem", () => { state.unreadable = "too few nodes answer"; render(); });
   // EventSource would give up after a 503, so the next poll reconnects instead.
   events.onerror = () => { unfollow(); state.unreadable = "reconnecting"; render(); };
   state.stream = { node, events };

@@ -152,7 +152,7 @@ public interface Store<V> {
      * takes two round trips; watches that wake together read eight at a time.
      * In case a wake-up is lost, the watch also reads every five seconds; each further 2,000
      * watches of the node or client add five more. Rather than go back to an older state, it reports a {@link
-     * Watch#problem()}, until all members confirm that the newer one is lost.
+     * Watch#problem()}, until all members, or the owners that had the newer one, confirm that it is gone.
      *
      * <p>The listener may block, and may use the store. If it throws, that is logged and the watch continues. If the
      * first read fails, this method throws as {@link #get} does.

@@ -53,6 +53,11 @@ public final class KeyWatch<V, T> implements Watch {
     private Context seen = Context.none();
     // The hash of the values that the listener got last.
     private byte[] shown = {};
+    // The fewest values that a read with the context `seen` has found.
+    private int unexpired;
+    // The nodes whose answers made up `seen`, and whether each of them had all of it.
+    private List<String> witnesses = List.of();
+    private boolean isUnanimous;
     private long pausedUntilNanos;
 
     /** A listener of converted values. A failure of {@code convert} counts as a failed read, like one of the codec. */
@@ -94,6 +99,12 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private void awaitNews(Siblings read) {
+        boolean isNew = !read.context().equals(seen);
+        if (isNew || read.isConverged()) {
+            witnesses = read.answered();
+            isUnanimous = read.isConverged();
+        }
+        unexpired = Math.min(read.values().size(), isNew ? Integer.MAX_VALUE : unexpired);
         seen = read.context();
         // A value outlasts its end if the node's clock is behind. Then each wait is twice as long as the one before.
         long nanos = read.values().stream()
@@ -114,7 +125,7 @@ public final class KeyWatch<V, T> implements Watch {
     private void readAt(long atNanos, Context session) {
         long delayNanos = Math.max(atNanos - runtime.nanoTime(), pausedUntilNanos - runtime.nanoTime());
         if (delayNanos <= 0) {
-            watches.inTurn(() -> refresh(session));
+            watches.inTurn(problem != null, () -> refresh(session));
         } else if (!hasEnded()) {
             runtime.schedule(delayNanos, () -> readAt(atNanos, session));
         }
@@ -150,16 +161,34 @@ public final class KeyWatch<V, T> implements Watch {
 
     /**
      * Checks a read that lacks versions that the watch has seen. They are purged, pruned or destroyed, or the replicas
-     * that answered are stale. Only all members together know which. Two owners are enough if the values are unchanged.
+     * that answered are stale. All members together know which, and so do owners that once had these versions.
      */
     private CompletableFuture<Siblings> confirm(Siblings doubted) {
         long timeoutNanos = store.bytes.timeoutNanos(RequestOptions.of(Verb.GET, options()), false);
-        return (isShown(doubted) ? get(Option.session(seen), Option.pr(2)) : completedFuture(doubted))
-                // The store may have only one owner.
-                .exceptionally(failure -> null)
-                .thenCompose(read -> read != null && isShown(read)
-                        ? completedFuture(read)
-                        : store.bytes.getComplete(key, timeoutNanos).thenApply(CompleteRead::siblings));
+        return store.bytes
+                .getComplete(key, timeoutNanos)
+                .thenApply(CompleteRead::siblings)
+                .exceptionallyCompose(
+                        failure -> askOwners(Math.min(2, doubted.answered().size()))
+                                .exceptionallyCompose(tooFew -> failedFuture(failure)));
+    }
+
+    /** Asks one more owner each time, until the answer can be trusted. Fails when no more owners answer. */
+    private CompletableFuture<Siblings> askOwners(int count) {
+        return get(Option.session(seen), Option.r(count), Option.pr(count))
+                .thenComposeAsync(
+                        read -> {
+                            List<String> from = read.answered();
+                            // Any further answer may be that of a fallback, which forgets what it has handed off.
+                            boolean isWitnessed = from.size() <= count
+                                    && (isUnanimous
+                                            ? witnesses.stream().anyMatch(from::contains)
+                                            : from.containsAll(witnesses));
+                            return isWitnessed || !read.sessionExpired() || (count > 1 && isShown(read))
+                                    ? completedFuture(read)
+                                    : askOwners(count + 1);
+                        },
+                        runtime.answers());
     }
 
     private CompletableFuture<Void> take(Siblings read, Context session) {
@@ -191,7 +220,9 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private boolean isShown(Siblings read) {
-        return Arrays.equals(hash(read), shown);
+        // A node whose clock is behind still returns values that have expired at another.
+        return Arrays.equals(hash(read), shown)
+                || (read.values().size() > unexpired && read.context().equals(seen));
     }
 
     private static byte[] hash(Siblings read) {

@@ -17,12 +17,21 @@ final class Watches {
     /** Half of the fewest calls that a node admits. */
     private static final int TURNS_MAX = 8;
 
+    /** Watches with a problem have turns of their own, and keep them: their reads may last until the timeout. */
+    private static final int RETRY_TURNS_MAX = 4;
+
+    /** The limit of all other reads, including those that have given up their turn. */
+    private static final int READS_MAX = 32;
+
     /** A slower read gives up its turn, so that a distant or dead owner does not delay the watches of other keys. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final NodeRuntime runtime;
     private final Queue<Runnable> queued = new ArrayDeque<>();
+    private final Queue<Runnable> queuedRetries = new ArrayDeque<>();
     private int open;
+    private int reads;
+    private int retries;
     private int turns;
     private long phase;
 
@@ -59,25 +68,42 @@ final class Watches {
     }
 
     /** Starts a read when it is its turn, in order of arrival. */
-    synchronized void inTurn(Supplier<CompletableFuture<?>> read) {
-        queued.add(() -> {
-            CompletableFuture<?> turn = read.get().copy();
-            NodeRuntime.Cancellable timer = runtime.schedule(TURN_NANOS, () -> turn.complete(null));
-            var unused = turn.whenComplete((done, failure) -> {
-                timer.cancel();
-                passTurn();
+    synchronized void inTurn(boolean isRetry, Supplier<CompletableFuture<?>> read) {
+        if (isRetry) {
+            queuedRetries.add(() -> after(read.get(), () -> retries--));
+        } else {
+            queued.add(() -> {
+                CompletableFuture<?> running = read.get();
+                CompletableFuture<?> turn = running.copy();
+                NodeRuntime.Cancellable timer = runtime.schedule(TURN_NANOS, () -> turn.complete(null));
+                after(running, () -> reads--);
+                after(turn, () -> {
+                    timer.cancel();
+                    turns--;
+                });
             });
-        });
-        if (turns < TURNS_MAX) {
-            turns++;
-            passTurn();
         }
+        startNext();
     }
 
-    private synchronized void passTurn() {
-        if (queued.isEmpty()) {
-            turns--;
-        } else {
+    private void after(CompletableFuture<?> step, Runnable release) {
+        var unused = step.whenComplete((done, failure) -> {
+            synchronized (this) {
+                release.run();
+                startNext();
+            }
+        });
+    }
+
+    private void startNext() {
+        if (retries < RETRY_TURNS_MAX && !queuedRetries.isEmpty()) {
+            retries++;
+            runtime.answers().execute(queuedRetries.remove());
+        }
+        // While retries pile up, a slow read is likely to fail too.
+        while (turns < TURNS_MAX && reads < (queuedRetries.isEmpty() ? READS_MAX : TURNS_MAX) && !queued.isEmpty()) {
+            turns++;
+            reads++;
             runtime.answers().execute(queued.remove());
         }
     }

@@ -51,6 +51,17 @@ public final class ChangeWaits {
         this.count = count;
     }
 
+    /** Queues a task of a wait, unless that would take room from requests. Thread: any. */
+    public boolean offer(Runnable task) {
+        return services.lane().offer(task, services.settings().limits().laneQueueMax() / 4);
+    }
+
+    private void endSoon(Object id) {
+        if (!offer(() -> end(id, CausalContext.EMPTY))) {
+            services.runtime().schedule(CHECK.toNanos(), () -> endSoon(id));
+        }
+    }
+
     /** Waits at the nearest owner. Ends early if that owner goes down or returns, or if the placement changes. */
     public void await(StoredKey key, CausalContext seen, long nanos, CompletableFuture<CausalContext> result) {
         if (count.get() >= WAITS_MAX) {
@@ -89,7 +100,7 @@ public final class ChangeWaits {
         // A future that is cancelled already runs this at once.
         var unused = result.whenComplete((news, cancelled) -> {
             if (cancelled != null) {
-                services.lane().executeOwn(() -> end(result, CausalContext.EMPTY));
+                endSoon(result);
             }
         });
     }
@@ -108,7 +119,7 @@ public final class ChangeWaits {
     }
 
     private void add(Object id, StoredKey key, long nanos, BooleanSupplier isMisplaced, Consumer<CausalContext> ended) {
-        Runnable timeout = () -> services.lane().execute(() -> end(id, CausalContext.EMPTY));
+        Runnable timeout = () -> endSoon(id);
         byId.put(id, new Wait(key, services.runtime().schedule(nanos, timeout), isMisplaced, ended));
         count.incrementAndGet();
         if (!isChecking) {

@@ -44,6 +44,7 @@ import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.Failures;
@@ -215,12 +216,17 @@ public final class NodeCore {
         StoredKey placed = place(store, key);
         CompletableFuture<CausalContext> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
-        lane.lane().executeOwn(() -> {
+        boolean isQueued = lane.waits().offer(() -> {
             // A cancelled wait counts towards no limit, so a flood of them must not cost reads.
             if (!result.isCancelled() && isOpen(result)) {
                 lane.waits().await(placed, seen, nanos, result);
             }
         });
+        if (!isQueued) {
+            result.completeExceptionally(new OverloadedException(
+                    "wait for " + placed + ": a quarter of limits.lane-queue is in use: retry later",
+                    OperationLimit.RETRY_AFTER));
+        }
         return result;
     }
 
@@ -385,7 +391,9 @@ public final class NodeCore {
                 lane.handlers().serve(caller, to.key(), request);
             }
         };
-        if (!lane.lane().offer(task, queueMax())) {
+        if (request instanceof GetReplicaRequest get && get.newerThan().isPresent()) {
+            countDropped(lane.waits().offer(task));
+        } else if (!lane.lane().offer(task, queueMax())) {
             filter.onLaneFull(caller, request, queueMax());
         }
     }

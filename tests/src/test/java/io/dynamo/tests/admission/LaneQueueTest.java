@@ -9,6 +9,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -18,6 +19,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,50 @@ class LaneQueueTest {
                 String.valueOf(SENT),
                 "advanced.read.hedge.min",
                 "200ms");
+    }
+
+    @Test
+    void waits_ofThisNodeOrAnother_takeAQuarterOfTheQueue() {
+        try (TestCluster cluster = cluster(1)) {
+            List<CompletableFuture<CausalContext>> waits = new ArrayList<>();
+            cluster.engine("a").duringNextRead(() -> waits.addAll(waits(cluster, "a", "k")));
+            cluster.text("a").get("k");
+
+            assertThat(waits)
+                    .filteredOn(CompletableFuture::isCompletedExceptionally)
+                    .hasSize(SENT - (QUEUE / 4 - 1));
+        }
+        try (TestCluster cluster = cluster(4)) {
+            String key = cluster.keyNotOn("d", 3);
+            cluster.network.hold(message -> message.is(GetReplicaRequest.class));
+            waits(cluster, "d", key);
+            String owner = cluster.network.sent(GetReplicaRequest.class).get(0).to();
+            whileBusy(cluster, owner, key, 1);
+            cluster.time.run(Duration.ofMillis(5));
+
+            assertThat(cluster.node(owner).core().waitCount()).isEqualTo(QUEUE / 4 - 1);
+        }
+    }
+
+    @Test
+    void waits_thatEndTogether_leaveRoomForWrites() {
+        try (TestCluster cluster = cluster(2)) {
+            var waits = waits(cluster, "a", "k");
+            cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
+            cluster.text("b").async().put("k", "v", Context.none());
+            cluster.engine("a").duringNextRead(() -> {
+                waits.forEach(wait -> wait.cancel(false));
+                cluster.network.deliverHeld(1);
+            });
+            cluster.text("a").get("k", Option.r(1));
+
+            assertThat(cluster.node("a").stats().dropped()).isZero();
+        }
+    }
+
+    private static List<CompletableFuture<CausalContext>> waits(TestCluster cluster, String id, String key) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        return send(i -> cluster.node(id).core().awaitChange("notes", bytes, CausalContext.EMPTY, 5_000_000_000L));
     }
 
     @Test

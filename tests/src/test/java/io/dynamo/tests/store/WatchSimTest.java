@@ -26,8 +26,10 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -191,6 +193,33 @@ class WatchSimTest {
 
         assertThat(calls).containsExactly("");
         arrives("v", ofSeconds(1));
+    }
+
+    @Test
+    @Tag("deep")
+    void readsThatLastUntilTheirTimeout_areFew() {
+        start("");
+        IntStream.range(0, 300).forEach(i -> watch(Option.timeout(ofSeconds(1))));
+        Set<Long> begun = new HashSet<>();
+        cluster.network().lose((from, to, frame) -> {
+            var sent = MessageFrame.open(frame);
+            if (sent.message() instanceof GetReplicaRequest get
+                    && get.newerThan().isEmpty()) {
+                begun.add(sent.request());
+            }
+            return sent.message() instanceof GetReplicaResponse;
+        });
+        cluster.run(ofMillis(950));
+        assertThat(begun.size()).isBetween(9, 32);
+        cluster.run(ofSeconds(5));
+        begun.clear();
+        cluster.run(ofSeconds(10));
+        assertThat(begun.size()).as("twelve at a time").isBetween(40, 12 * 11);
+
+        cluster.network().lose((from, to, frame) -> false);
+        put("v");
+        cluster.run(POLL);
+        assertThat(calls).filteredOn("v"::equals).hasSize(300);
     }
 
     @Test

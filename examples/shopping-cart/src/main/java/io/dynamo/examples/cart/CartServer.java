@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpFields;
@@ -196,7 +197,12 @@ final class CartServer implements AutoCloseable {
                     .exception();
         }
         try {
-            return ask(ctx, carts -> new CartStream().start(ctx, carts, cartId(ctx), () -> !isClosed))
+            String id = nodeId(ctx);
+            var node =
+                    nodes.running().stream().filter(one -> one.id().equals(id)).findAny();
+            BooleanSupplier isOpen =
+                    () -> !isClosed && node.filter(nodes.running()::contains).isPresent();
+            return ask(ctx, carts -> new CartStream().start(ctx, carts, cartId(ctx), isOpen))
                     .whenComplete((none, failure) -> streams.release());
         } catch (RuntimeException e) {
             streams.release();

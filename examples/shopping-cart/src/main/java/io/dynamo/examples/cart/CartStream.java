@@ -22,14 +22,16 @@ final class CartStream implements WriteListener {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable ServletOutputStream out;
     private @Nullable String next;
+    private String latest = "";
+    private boolean hadProblem;
     private boolean needsFlush;
 
     /** Responds with the stream, and returns its end. Throws before anything is sent if the first read fails. */
     CompletableFuture<Void> start(Context ctx, Carts carts, String id, BooleanSupplier isServing) {
-        Watch watch = carts.watch(id, cart -> send("data: " + Json.write(cart) + "\n\n"));
+        Watch watch = carts.watch(id, cart -> show("data: " + Json.write(cart) + "\n\n"));
         ctx.contentType("text/event-stream").header("Cache-Control", "no-store");
         attach(ctx);
-        beat(() -> isServing.getAsBoolean() && watch.problem().isEmpty());
+        beat(watch, isServing);
         return ended.whenComplete((none, failure) -> watch.close());
     }
 
@@ -43,13 +45,27 @@ final class CartStream implements WriteListener {
     }
 
     /** Sends a comment every second, because only a write reveals that the browser has gone. */
-    private synchronized void beat(BooleanSupplier isLive) {
+    private synchronized void beat(Watch watch, BooleanSupplier isLive) {
         if (ended.isDone() || !isLive.getAsBoolean()) {
             ended.complete(null);
             return;
         }
-        send(next == null ? ":\n\n" : next);
-        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> beat(isLive));
+        // The stream outlasts a problem, because a new watch could begin with an older cart.
+        if (watch.problem().isPresent()) {
+            hadProblem = true;
+            send("event: problem\ndata: reads fail\n\n");
+        } else if (hadProblem) {
+            show(latest);
+        } else {
+            send(next == null ? ":\n\n" : next);
+        }
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> beat(watch, isLive));
+    }
+
+    private synchronized void show(String event) {
+        latest = event;
+        hadProblem = false;
+        send(event);
     }
 
     private synchronized void send(String event) {

@@ -39,6 +39,17 @@ class CartStreamIT {
     }
 
     @Test
+    void stream_outlastsFailingReads_andSaysWhenTheyEnd() throws IOException {
+        BufferedReader stream = open("x?node=a");
+        readUntil(stream, "data: {");
+        nodes.stop("b");
+        nodes.stop("c");
+        readUntil(stream, "event: problem");
+        nodes.start("b");
+        readUntil(stream, "data: {");
+    }
+
+    @Test
     void stream_endsWithItsNode_andANewOneHasTheMissedWrite() throws IOException {
         BufferedReader first = open("x?node=c");
         readUntil(first, "\"items\":{}");
