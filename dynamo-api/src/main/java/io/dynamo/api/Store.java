@@ -150,7 +150,7 @@ public interface Store<V> {
      *
      * <p><b>The last state always arrives</b>, through any restart, cut or change of members. In a healthy cluster it
      * takes two round trips; watches that wake together read eight at a time.
-     * In case a wake-up is lost, the watch also reads every five seconds; each further 2,000
+     * In case a wake-up is lost, the watch also reads every five seconds; each further 500
      * watches of the node or client add five more. Rather than go back to an older state, it reports a {@link
      * Watch#problem()}, until all members, or the owners that had the newer one, confirm that it is gone.
      *

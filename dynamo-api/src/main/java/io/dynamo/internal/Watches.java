@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 final class Watches {
     private static final int OPEN_MAX = 10_000;
     private static final int RETRIES_PER_SECOND_MAX = 2_000;
-    private static final int RETRIES_PER_POLL = 5;
+    private static final int POLLS_PER_SECOND_MAX = 100;
+    private static final long POLL_SECONDS = 5;
 
     /** Half of the fewest calls that a node admits. */
     private static final int TURNS_MAX = 8;
@@ -61,8 +62,9 @@ final class Watches {
     }
 
     /** Returns the time until a watch reads without a wake-up. Watches that wake together still poll apart. */
-    long untilPollNanos(long ownPhase) {
-        long periodNanos = RETRIES_PER_POLL * retryNanos();
+    synchronized long untilPollNanos(long ownPhase) {
+        long steps = 1 + (open - 1) / (POLL_SECONDS * POLLS_PER_SECOND_MAX);
+        long periodNanos = TimeUnit.SECONDS.toNanos(steps * POLL_SECONDS);
         // The margin keeps a wait that has ended slightly early from being followed by a tiny one.
         return TURN_NANOS + Math.floorMod(ownPhase - runtime.nanoTime() - TURN_NANOS, periodNanos);
     }

@@ -41,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -90,7 +91,9 @@ class DynamoClientIT {
                 Codec.utf8(),
                 Reconciler.class,
                 Reconciler.siblings(),
-                UnaryOperator.class,
+                Consumer.class,
+ (Consumer<Object>) read -> {},
+ UnaryOperator.class,
                 UnaryOperator.identity());
         Store<String> store = texts("nulls");
         assertThat(NullArguments.notRefused(Store.class, store, samples)).isEmpty();

@@ -49,7 +49,7 @@ class ManyWatchesIT {
     @Test
     void idleWatches_needLittleHeap_andNoGetIsRefused_evenWhileANodeStops() {
         putAll("old");
-        System.out.println("a node stops in " + millisToStop("c") + " ms without watches");
+        System.out.println("a node stops in " + millisToStopUnderGets() + " ms without watches");
         nodes.cluster().kill("c");
         nodes.cluster().restart("c");
         patiently("c")
@@ -60,16 +60,13 @@ class ManyWatchesIT {
         List<Watch> watches = watchAll();
         assertThatThrownBy(() -> store.watch("one more", read -> {})).hasMessageContainingAll("10000", "watches");
         patiently("the waits").until(nodes::waits, held -> held > WATCHES * 0.99);
-        // Each of so many watches polls once in 25 s.
-        gets(1, Duration.ofSeconds(26));
+        gets(1, PERIOD);
         long each = (heapBytes() - before) / WATCHES;
         System.out.println(each + " bytes of heap for each watch, in client and nodes together");
         assertThat(each).isLessThan(8_000);
         assertThat(watches).allSatisfy(watch -> assertThat(watch.problem()).isEmpty());
 
-        CompletableFuture<Long> stopped = CompletableFuture.supplyAsync(() -> millisToStop("c"));
-        gets(1, PERIOD);
-        System.out.println("a node stops in " + stopped.join() + " ms with watches");
+        System.out.println("a node stops in " + millisToStopUnderGets() + " ms with watches");
         putAll("new");
         patiently("all watches")
                 .until(() -> shown.values().stream().filter("new"::equals).count() == WATCHES);
@@ -81,7 +78,8 @@ class ManyWatchesIT {
         putAll("old");
         for (int round = 0; round < ROUNDS; round++) {
             List<Watch> watches = watchAll();
-            gets(32, PERIOD);
+            // The first waits began while few watches were open, so they are short.
+            gets(32, PERIOD.multipliedBy(3));
             System.out.println("with watches: " + gets(32, PERIOD) + "; " + gets(1, PERIOD));
             watches.forEach(Watch::close);
             gets(32, PERIOD);
@@ -112,6 +110,12 @@ class ManyWatchesIT {
                 .toList();
         threads.shutdown();
         return opened.stream().map(CompletableFuture::join).toList();
+    }
+
+    private long millisToStopUnderGets() {
+        CompletableFuture<Long> stopped = CompletableFuture.supplyAsync(() -> millisToStop("c"));
+        gets(1, PERIOD);
+        return stopped.join();
     }
 
     private long millisToStop(String id) {

@@ -30,7 +30,7 @@ final class ClientWaits {
     static final int UNARY_PER_CONNECTION_MAX = 1_000;
 
     private static final int MILLIS_DEFAULT = 5_000;
-    private static final int MILLIS_MAX = 30_000;
+    private static final int MILLIS_MAX = 120_000;
 
     /** The key and the context are held in several forms. */
     private static final long REQUEST_COPIES = 4;

@@ -88,14 +88,14 @@ class ClientWaitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 30_001, -1})
+    @ValueSource(ints = {0, 120_001, -1})
     void timeout_outOfRange_isRefusedByName(int millis) {
         send(services.waits(), "x", SMALL.toBuilder().setTimeoutMillis(millis).build(), 1);
 
         assertThat(failures)
                 .singleElement()
                 .asString()
-                .contains("INVALID_ARGUMENT", "timeout_millis = " + Integer.toUnsignedString(millis), "1 to 30000");
+                .contains("INVALID_ARGUMENT", "timeout_millis = " + Integer.toUnsignedString(millis), "1 to 120000");
     }
 
     private CompletableFuture<Context> hold() {

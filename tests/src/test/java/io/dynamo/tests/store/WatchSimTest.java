@@ -405,7 +405,7 @@ class WatchSimTest {
         for (int second = 0; second < 3; second++) {
             long before = reads();
             cluster.run(ofSeconds(1));
-            assertThat(reads() - before).isBetween(300L, 500L);
+            assertThat(reads() - before).isBetween(70L, 130L);
         }
 
         var node = cluster.core(watcher);
