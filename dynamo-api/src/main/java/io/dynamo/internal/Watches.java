@@ -49,7 +49,8 @@ final class Watches {
         open++;
         // Any large odd step scatters the phases.
         phase += 0x9E3779B97F4A7C15L;
-        return phase >> 2;
+        // Polls start on whole seconds, so that they share messages. Each by itself costs several times as much.
+        return TimeUnit.SECONDS.toNanos(phase >> Integer.SIZE);
     }
 
     synchronized void leave() {

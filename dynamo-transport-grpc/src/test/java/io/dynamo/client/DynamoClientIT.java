@@ -92,8 +92,8 @@ class DynamoClientIT {
                 Reconciler.class,
                 Reconciler.siblings(),
                 Consumer.class,
- (Consumer<Object>) read -> {},
- UnaryOperator.class,
+                (Consumer<Object>) read -> {},
+                UnaryOperator.class,
                 UnaryOperator.identity());
         Store<String> store = texts("nulls");
         assertThat(NullArguments.notRefused(Store.class, store, samples)).isEmpty();
