@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the example in {@code docs/client.md}. */
+@Tag("deep")
 class ClientDocumentIT {
 
     private static final Path DOCUMENT = Path.of("..", "docs", "client.md");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The counter of {@link OperationLimit} is linearizable. */
-@Tag("deep")
+@Tag("nightly")
 class AdmissionConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 10);

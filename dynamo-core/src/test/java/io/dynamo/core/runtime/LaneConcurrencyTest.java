@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lane runs every task, one at a time, and those of one thread in order. */
-@Tag("deep")
+@Tag("nightly")
 class LaneConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 5);

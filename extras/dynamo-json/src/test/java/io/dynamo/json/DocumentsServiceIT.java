@@ -387,7 +387,7 @@ class DocumentsServiceIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyChange_withAnOddPathOrValue_isRefusedWholeOrReadBack() {
         List<DocumentChange.Builder> changes = oddChanges();
         for (int i = 0; i < changes.size(); i++) {

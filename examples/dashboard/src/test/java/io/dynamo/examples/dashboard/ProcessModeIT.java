@@ -28,7 +28,6 @@ class ProcessModeIT {
 
     /** Finally the dashboard is killed while one node is paused: no process or file may remain. */
     @Test
-    @Tag("deep")
     void killedNode_missesNothing_andNoProcessOutlivesTheDashboard(@TempDir Path temporary) throws IOException {
         try (DashboardProcess dashboard = new DashboardProcess(4, temporary)) {
             ApiClient api = new ApiClient(dashboard.port());
