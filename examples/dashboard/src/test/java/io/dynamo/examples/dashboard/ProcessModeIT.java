@@ -82,8 +82,9 @@ class ProcessModeIT {
             pausesAndCuts_untilHealed(page, dashboard);
             playsTheJoinStory(page);
             assertThat(page.locator("#counts")).hasText(Pattern.compile("[\\d,]+ written.*, 0 lost"));
+            // Before the dashboard is killed, which breaks the page's stream.
+            assertThat(faults).isEmpty();
         }
-        assertThat(faults).isEmpty();
     }
 
     private static void killsAndRevives(Page page, DashboardProcess dashboard) {
