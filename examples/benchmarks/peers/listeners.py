@@ -8,7 +8,7 @@ from cluster import TARGET, Cluster
 
 PEERS = {peer.name: peer for peer in (plan.DYNAMO, plan.HAZELCAST)}
 KEYS = 200
-CALM_RATE = 200
+CALM_RATE = 50
 BUSY_RATE = 1000
 
 
