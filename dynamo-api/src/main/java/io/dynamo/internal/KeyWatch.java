@@ -184,9 +184,7 @@ public final class KeyWatch<V, T> implements Watch {
                                     && (isUnanimous
                                             ? witnesses.stream().anyMatch(from::contains)
                                             : from.containsAll(witnesses));
-                            return isWitnessed || !read.sessionExpired() || (count > 1 && isShown(read))
-                                    ? completedFuture(read)
-                                    : askOwners(count + 1);
+                            return isWitnessed || !read.sessionExpired() ? completedFuture(read) : askOwners(count + 1);
                         },
                         runtime.answers());
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watch tells newer states from older ones where its session does not help. */
@@ -61,9 +62,10 @@ class WatchOrderTest {
         assertThat(calls).containsExactly("old", "new", "newer");
     }
 
+    /** Equal values prove nothing: with the stale owners' context, the watch would accept the state in between. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 3})
-    void ownersThatNeverHadTheLastState_areNotBelieved(int holder) {
+    @CsvSource({"0, new", "3, new", "0, old"})
+    void ownersThatNeverHadTheLastState_areNotBelieved(int holder, String last) {
         var old = notes().put("k", "old", Option.w(3)).context();
         List<String> island = List.of(nodes.get(holder), site);
         nodes.stream()
@@ -73,12 +75,12 @@ class WatchOrderTest {
                     cluster.cut(other, id);
                 }));
         cluster.run(ofSeconds(15));
-        notes().put("k", "new", old);
+        notes().put("k", last, notes().put("k", "between", old).context());
         Watcher<String> watcher = watch();
         site = nodes.get(1);
         cluster.run(ofSeconds(75));
 
-        assertThat(calls).containsExactly("new");
+        assertThat(calls).containsExactly(last);
         assertThat(watcher.isHealthy()).isFalse();
     }
 
