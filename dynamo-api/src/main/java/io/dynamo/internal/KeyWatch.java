@@ -227,8 +227,9 @@ public final class KeyWatch<V, T> implements Watch {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             for (Sibling one : read.values()) {
-                sha.update((one.expiresAtMillis() + " " + one.value().length + " ").getBytes(StandardCharsets.UTF_8));
-                sha.update(one.value());
+                sha.update(
+                        (one.expiresAtMillis() + " " + one.bytes().remaining() + " ").getBytes(StandardCharsets.UTF_8));
+                sha.update(one.bytes().duplicate());
             }
             return sha.digest();
         } catch (NoSuchAlgorithmException e) {

@@ -15,12 +15,10 @@ public final class Remains {
     private Remains() {}
 
     /** Returns a value without what was deleted. A value that is not a document stays as it is. */
-    public static byte[] applyTo(byte[] value, @Nullable Document remains) {
-        return remains == null
-                ? value
-                : decode(value)
-                        .map(live -> Document.CODEC.encode(Document.RECONCILER.merge(live, remains)))
-                        .orElse(value);
+    public static byte[] applyTo(byte[] value, Document remains) {
+        return decode(value)
+                .map(live -> Document.CODEC.encode(Document.RECONCILER.merge(live, remains)))
+                .orElse(value);
     }
 
     /** Drops remains that exceed the value size limit, so that a key can always be deleted. */

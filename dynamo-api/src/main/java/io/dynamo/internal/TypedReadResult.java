@@ -1,5 +1,6 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.Codec;
 import io.dynamo.api.ConflictException;
 import io.dynamo.api.Context;
 import io.dynamo.api.Expiry;
@@ -38,7 +39,12 @@ final class TypedReadResult<V> implements ReadResult<V> {
         return this;
     }
 
+    @SuppressWarnings("unchecked") // V is byte[] with that codec
     private V decode(Sibling sibling) {
+        if (store.codec == Codec.bytes()) {
+            // The codec would only copy this copy.
+            return (V) sibling.value();
+        }
         try {
             return Objects.requireNonNull(store.codec.decode(sibling.value()), "a codec must not return null");
         } catch (Throwable e) {

@@ -7,6 +7,7 @@ import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -151,11 +152,29 @@ public interface ByteStore {
     /**
      * One value of a key.
      *
-     * @param value its bytes; not to be changed
+     * @param bytes the value, as a part of its record or message; neither content nor position may be changed
      * @param expiresAtMillis when it expires, in milliseconds since 1970; 0 for never
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Sibling(byte[] value, long expiresAtMillis) {}
+    record Sibling(ByteBuffer bytes, long expiresAtMillis) {
+
+        /** Copies a value out of a much larger buffer, so that one result does not keep a whole page in memory. */
+        public Sibling {
+            if (bytes.capacity() > 2L * bytes.remaining() + 512) {
+                bytes = ByteBuffer.wrap(copy(bytes));
+            }
+        }
+
+        /** {@return a new array with the value} */
+        public byte[] value() {
+            return copy(bytes);
+        }
+
+        private static byte[] copy(ByteBuffer bytes) {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.get(bytes.position(), copy);
+            return copy;
+        }
+    }
 
     /**
      * The result of a read.

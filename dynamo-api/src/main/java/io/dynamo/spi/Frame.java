@@ -1,5 +1,7 @@
 package io.dynamo.spi;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,6 +18,29 @@ public interface Frame {
      * @return the frame's own array; do not change it
      */
     byte[] bytes();
+
+    /** {@return the length of {@link #bytes()}} */
+    default int size() {
+        return bytes().length;
+    }
+
+    /**
+     * Writes the bytes of the message.
+     *
+     * @throws IOException if the stream fails
+     */
+    default void writeTo(OutputStream out) throws IOException {
+        out.write(bytes());
+    }
+
+    /**
+     * Returns the message in the form for a transport's queue. Its {@link #size} and {@link #writeTo} copy no large value.
+     *
+     * @return a frame with the same bytes, which need not know the receiver
+     */
+    default Frame encoded() {
+        return this;
+    }
 
     /**
      * Returns the node that may see this frame. A transport that authenticates nodes drops the frame if another one has

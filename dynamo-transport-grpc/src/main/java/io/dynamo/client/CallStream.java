@@ -5,7 +5,9 @@ import io.dynamo.client.mapping.CallProtocol;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.Reply;
+import io.dynamo.internal.admin.ProtoFrame;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -125,7 +127,7 @@ final class CallStream extends ClientCall.Listener<FrameBatch> {
     }
 
     private void append(Call.Builder call) {
-        byte[] frame = call.build().toByteArray();
+        Frame frame = ProtoFrame.of(call.build());
         if (!batch.hasRoomFor(frame)) {
             sendBatch();
         }
@@ -134,7 +136,7 @@ final class CallStream extends ClientCall.Listener<FrameBatch> {
 
     private void sendBatch() {
         FrameBatch full = batch;
-        if (!full.frames().isEmpty() && !isEnded) {
+        if (full.encodedBytes() > 0 && !isEnded) {
             batch = new FrameBatch();
             stream.sendMessage(full);
         }
@@ -197,7 +199,7 @@ final class CallStream extends ClientCall.Listener<FrameBatch> {
                 throw new InvalidProtocolBufferException(replies.problem());
             }
             for (byte[] frame : replies.frames()) {
-                take(Reply.parseFrom(frame));
+                take(ProtoFrame.parse(Reply.parser(), frame));
             }
         } catch (InvalidProtocolBufferException e) {
             isEnded = true;

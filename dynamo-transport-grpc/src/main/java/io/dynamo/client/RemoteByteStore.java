@@ -1,6 +1,7 @@
 package io.dynamo.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.RequestOptions;
@@ -136,7 +137,7 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 .setStore(store)
                 .setMode(mode)
                 .setKey(key)
-                .setValue(ByteString.copyFrom(write.value()))
+                .setValue(UnsafeByteOperations.unsafeWrap(write.value()))
                 .setSeen(ApiMapper.seen(write.seen()))
                 .setOptions(
                         OptionMapper.write(options, write.expiry()).toBuilder().setSinceMillis(write.sinceMillis()))

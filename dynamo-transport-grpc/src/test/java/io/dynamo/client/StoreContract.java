@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,22 @@ abstract class StoreContract extends WatchContract {
         HeldStorageProvider.release();
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         return failure;
+    }
+
+    @Test
+    void arrays_changedByTheApplication_changeNothingStored() {
+        Store<byte[]> store = dynamo.store("arrays", Codec.bytes(), Reconciler.siblings());
+        for (int size : List.of(1, 40_000)) {
+            byte[] value = new byte[size];
+            new Random(size).nextBytes(value);
+            byte[] given = value.clone();
+            store.put("k" + size, given, Context.none());
+
+            given[0]++;
+            store.get("k" + size).value().orElseThrow()[0]++;
+
+            assertThat(store.get("k" + size).siblings()).containsExactly(value);
+        }
     }
 
     @Test

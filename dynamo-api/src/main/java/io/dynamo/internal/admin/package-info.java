@@ -1,4 +1,4 @@
-/** Connects the generated messages of administration with the records of the API. Not for applications. Thread: any. */
+/** Connects the generated messages, most of them of administration, with the types of the API. Not for applications. Thread: any. */
 @NullMarked
 package io.dynamo.internal.admin;
 

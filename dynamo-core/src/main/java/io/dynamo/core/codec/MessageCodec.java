@@ -1,10 +1,10 @@
 package io.dynamo.core.codec;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.wire.Envelope;
+import io.dynamo.internal.admin.ProtoFrame;
+import io.dynamo.spi.Frame;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ final class MessageCodec {
         return Collections.unmodifiableMap(rows);
     }
 
-    static byte[] encode(Envelope envelope) {
+    static Frame encode(Envelope envelope) {
         Wire.Envelope.Builder out = Wire.Envelope.newBuilder()
                 .setFrom(envelope.from())
                 .setIncarnationId(envelope.incarnationId())
@@ -47,7 +47,7 @@ final class MessageCodec {
                 .setTimeoutMicros(envelope.timeoutMicros());
         Row row = Objects.requireNonNull(BY_TYPE.get(envelope.message().getClass()));
         row.encoder().accept(out, envelope.message());
-        return out.build().toByteArray();
+        return ProtoFrame.of(out.build());
     }
 
     static Envelope decode(byte[] bytes) {
@@ -68,10 +68,7 @@ final class MessageCodec {
 
     private static Wire.Envelope parse(byte[] bytes) {
         try {
-            // Values may alias the array of the frame, which never changes, instead of being copied.
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-            input.enableAliasing(true);
-            return Wire.Envelope.parseFrom(input);
+            return ProtoFrame.parse(Wire.Envelope.parser(), bytes);
         } catch (IOException e) {
             throw new IllegalArgumentException("malformed message: " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package io.dynamo.core.codec;
 
 import io.dynamo.core.wire.Envelope;
+import io.dynamo.internal.admin.ProtoFrame;
 import io.dynamo.spi.Frame;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ public final class MessageFrame implements Frame {
     private final Envelope envelope;
     private final String receiver;
     // Not synchronized: a race encodes twice, to the same bytes.
-    private byte @Nullable [] bytes;
+    private @Nullable Frame encoded;
 
     public MessageFrame(Envelope envelope) {
         this(envelope, "");
@@ -32,12 +33,22 @@ public final class MessageFrame implements Frame {
 
     @Override
     public byte[] bytes() {
-        byte[] encoded = bytes;
-        if (encoded == null) {
-            encoded = MessageCodec.encode(envelope);
-            bytes = encoded;
+        Frame frame = encoded();
+        if (frame instanceof ProtoFrame) {
+            frame = Frame.of(frame.bytes());
+            encoded = frame;
         }
-        return encoded;
+        return frame.bytes();
+    }
+
+    @Override
+    public Frame encoded() {
+        Frame frame = encoded;
+        if (frame == null) {
+            frame = MessageCodec.encode(envelope);
+            encoded = frame;
+        }
+        return frame;
     }
 
     @Override

@@ -61,9 +61,10 @@ final class ReplicaCodec {
                     GetReplicaResponse.class,
                     (out, get) -> out.setGetReplicaResponse(Wire.GetReplicaResponse.newBuilder()
                             .setSet(wrap(get.set()))
-                            .setMinted(dot(get.minted()))),
+                            .setMinted(dot(get.minted()))
+                            .setIsKnown(get.isKnown())),
                     Wire.Envelope::getGetReplicaResponse,
-                    in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()))),
+                    in -> new GetReplicaResponse(set(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
             Row.of(
                     MessageCase.PUT_REPLICA,
                     PutReplicaRequest.class,
@@ -162,6 +163,7 @@ final class ReplicaCodec {
                 .ifPresent(id ->
                         out.setRepeated(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
         get.newerThan().ifPresent(seen -> out.setNewerThan(wrap(seen)));
+        get.known().ifPresent(digest -> out.setKnown(wrap(digest)));
         return out;
     }
 
@@ -170,7 +172,8 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 in.getRepeated() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
-                in.hasNewerThan() ? Optional.of(context(in.getNewerThan())) : Optional.empty());
+                in.hasNewerThan() ? Optional.of(context(in.getNewerThan())) : Optional.empty(),
+                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.digest(in.getKnown())));
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {

@@ -81,7 +81,8 @@ public final class ChangeWaits {
             add(result, key, nanos, isMisplaced, result::complete);
             hold(result, key, seen);
         } else {
-            var request = new GetReplicaRequest(key.store(), key.key(), Optional.empty(), Optional.of(seen));
+            var request = new GetReplicaRequest(
+                    key.store(), key.key(), Optional.empty(), Optional.of(seen), Optional.empty());
             long id = services.requests()
                     .listen(response -> end(
                             result,

@@ -5,6 +5,7 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent;
+import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
@@ -30,6 +31,8 @@ final class ReadRequest extends QuorumRequest {
 
     /** A read that misses writes of its session asks the replicas again this many times within the timeout. */
     private static final int SESSION_RETRIES = 8;
+    /** From this size on, replicas are asked with the digest of a record, and send theirs only if it differs. */
+    private static final int LARGE_BYTES = 4 << 10;
 
     private final StoredKey key;
     private final CompletableFuture<CoordinatedRead> result;
@@ -41,6 +44,8 @@ final class ReadRequest extends QuorumRequest {
     private VersionSet merged = VersionSet.EMPTY;
     // The answer to each call, by its index in calls; null while it is pending.
     private VersionSet[] answers = new VersionSet[4];
+    // The first large answer, usually this node's. It never changes: a late answer must refer to the same versions.
+    private @Nullable VersionSet large;
 
     ReadRequest(
             Coordinator coordinator,
@@ -109,7 +114,8 @@ final class ReadRequest extends QuorumRequest {
 
     @Override
     Message.Request message(ReplicaCall call) {
-        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty());
+        Optional<Digest> known = large == null ? Optional.empty() : Optional.of(Digest.of(key.bytes(), large));
+        return new GetReplicaRequest(store.name(), key.key(), Optional.ofNullable(repeated), Optional.empty(), known);
     }
 
     @Override
@@ -136,7 +142,8 @@ final class ReadRequest extends QuorumRequest {
         if (repeated != null && get.minted().isPresent()) {
             coordinator.replica().remember(key, repeated, get.minted().get());
         }
-        return mergeAnswer(call, get.set());
+        VersionSet set = get.isKnown() ? large : get.set();
+        return set == null ? null : mergeAnswer(call, set);
     }
 
     private Status mergeAnswer(ReplicaCall call, VersionSet set) {
@@ -146,6 +153,9 @@ final class ReadRequest extends QuorumRequest {
         }
         if (recorder != null) {
             recorder.received(call.peer.id(), set);
+        }
+        if (large == null && set.encodedBytes() >= LARGE_BYTES) {
+            large = set;
         }
         answers[place] = set;
         merged = merged.merge(set);

@@ -30,6 +30,7 @@ import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,9 +123,12 @@ final class NodeByteStore implements ByteStore {
         Document remains = visible.versions().size() == 1 && visible.hasValue() ? null : remains(visible);
         List<Sibling> values = new ArrayList<>(1);
         for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
-            byte[] value = version.value();
+            Slice value = version.content();
             if (value != null) {
-                values.add(new Sibling(Remains.applyTo(value, remains), version.expiresAtMillis()));
+                ByteBuffer bytes = remains == null
+                        ? ByteBuffer.wrap(value.array(), value.from(), value.length())
+                        : ByteBuffer.wrap(Remains.applyTo(value.bytes(), remains));
+                values.add(new Sibling(bytes, version.expiresAtMillis()));
             }
         }
         Context context = tokens.context(

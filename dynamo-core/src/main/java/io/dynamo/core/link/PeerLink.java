@@ -252,10 +252,10 @@ public final class PeerLink implements Peer {
 
     /** Warns of a frame that is too long, unless a longer one was reported. Without a limit, nothing is encoded. */
     private boolean fits(MessageFrame frame, int bytesMax) {
-        if (bytesMax == Integer.MAX_VALUE || frame.bytes().length <= bytesMax) {
+        if (bytesMax == Integer.MAX_VALUE || frame.encoded().size() <= bytesMax) {
             return true;
         }
-        int bytes = frame.bytes().length;
+        int bytes = frame.encoded().size();
         if (longestRefusedBytes.getAndAccumulate(bytes, Math::max) < bytes) {
             LOG.warn(
                     "node {}: cannot send {} bytes to {}, as a frame holds at most {}; probably merged siblings have"

@@ -16,6 +16,7 @@ import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.handoff.PendingHandoffs;
+import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.ReplicaLookup;
@@ -27,6 +28,8 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
@@ -138,8 +141,10 @@ final class ReplicaRequestHandler {
         replica.read(key, (set, failure) -> {
             if (set != null) {
                 served.run();
-                caller.reply(
-                        new GetReplicaResponse(set, request.repeated().flatMap(id -> replica.seenAs(key, set, id))));
+                Optional<Digest> known = request.known();
+                boolean isKnown = known.isPresent() && known.get().equals(Digest.of(key.bytes(), set));
+                Optional<Dot> minted = request.repeated().flatMap(id -> replica.seenAs(key, set, id));
+                caller.reply(new GetReplicaResponse(isKnown ? VersionSet.EMPTY : set, minted, isKnown));
             } else {
                 caller.reject(failure);
             }

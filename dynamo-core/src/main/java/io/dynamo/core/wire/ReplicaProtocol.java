@@ -3,6 +3,7 @@ package io.dynamo.core.wire;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.WriteId;
+import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
@@ -21,15 +22,20 @@ public final class ReplicaProtocol {
      * @param repeated the write that the coordinator mints unless it was minted before; empty for a plain read
      * @param newerThan makes it a wait: the replica answers when it has a version that this context lacks, with its own
      *     context and no versions. It replaces a wait with the same request id
+     * @param known the digest of versions that the coordinator has already, and need not be sent
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record GetReplicaRequest(
-            String store, byte[] key, Optional<WriteId> repeated, Optional<CausalContext> newerThan)
+            String store,
+            byte[] key,
+            Optional<WriteId> repeated,
+            Optional<CausalContext> newerThan,
+            Optional<Digest> known)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty(), Optional.empty());
+            this(store, key, Optional.empty(), Optional.empty(), Optional.empty());
         }
     }
 
@@ -38,12 +44,14 @@ public final class ReplicaProtocol {
      *
      * @param set the versions; empty if the replica does not know the key
      * @param minted the dot of the repeated write, live or replaced in the set; empty if the replica does not know it
+     * @param isKnown whether the replica has exactly the versions that the request calls known; the set is empty then
      */
-    public record GetReplicaResponse(VersionSet set, Optional<Dot> minted) implements Message.Response {
+    public record GetReplicaResponse(VersionSet set, Optional<Dot> minted, boolean isKnown)
+            implements Message.Response {
 
         /** Creates the response to a plain read. */
         public GetReplicaResponse(VersionSet set) {
-            this(set, Optional.empty());
+            this(set, Optional.empty(), false);
         }
     }
 

@@ -178,8 +178,10 @@ class MessageCodecTest {
                 failed(CoordinatePutResponse.Failure.HINTS_FULL, answer),
                 new Rejection(Rejection.Reason.HINTS_FULL, "why")));
         samples.addAll(ofTrees());
-        List.of(ofWhatHeals(), ofRepeatedWrites(), ofClusterStates()).forEach(samples::addAll);
-        samples.addAll(ofMoves());
+        samples.add(ofAValueThatExpires());
+        List.of(ofThoseWhoForget(), ofThoseOnAnOlderCopy(), ofThoseWhoTellOfOthers())
+                .forEach(samples::addAll);
+        List.of(ofRepeatedWrites(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
         addAdministration(samples);
         return samples;
     }
@@ -212,17 +214,12 @@ class MessageCodecTest {
 
     private static List<Message> ofRepeatedWrites() {
         return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID), Optional.empty()),
-                new GetReplicaResponse(SET, Optional.of(DOT)),
-                new GetReplicaRequest("carts", KEY, Optional.empty(), Optional.of(CausalContext.EMPTY)));
-    }
-
-    private static List<Message> ofWhatHeals() {
-        List<Message> samples = new ArrayList<>(List.of(ofAValueThatExpires()));
-        samples.addAll(ofThoseWhoForget());
-        samples.addAll(ofThoseOnAnOlderCopy());
-        samples.addAll(ofThoseWhoTellOfOthers());
-        return samples;
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), Optional.empty(), Optional.empty()),
+                new GetReplicaResponse(SET, Optional.of(DOT), false),
+                new GetReplicaRequest(
+                        "carts", KEY, Optional.empty(), Optional.of(CausalContext.EMPTY), Optional.empty()),
+                new GetReplicaRequest("carts", KEY, Optional.empty(), Optional.empty(), Optional.of(new Digest(1, 2))),
+                new GetReplicaResponse(VersionSet.EMPTY, Optional.empty(), true));
     }
 
     private static List<Message> ofThoseWhoTellOfOthers() {
@@ -416,8 +413,9 @@ class MessageCodecTest {
     }
 
     private static byte[] bytes(Message message) {
-        return MessageCodec.encode(
-                new Envelope("a", 0x0102_0304_0506_0708L, 0x1112_1314_1516_1718L, 300, 0x1ff, 1_000_000, message));
+        return MessageCodec.encode(new Envelope(
+                        "a", 0x0102_0304_0506_0708L, 0x1112_1314_1516_1718L, 300, 0x1ff, 1_000_000, message))
+                .bytes();
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class ApiMapper {
                 .setRing(ring);
         for (Sibling sibling : read.values()) {
             response.addValues(Value.newBuilder()
-                    .setData(UnsafeByteOperations.unsafeWrap(sibling.value()))
+                    .setData(UnsafeByteOperations.unsafeWrap(sibling.bytes()))
                     .setExpiresAtMillis(sibling.expiresAtMillis()));
         }
         return response.build();
@@ -125,7 +125,7 @@ public final class ApiMapper {
     public static Siblings siblings(GetResponse response) {
         List<Sibling> values = new ArrayList<>(response.getValuesCount());
         for (Value value : response.getValuesList()) {
-            values.add(new Sibling(value.getData().toByteArray(), value.getExpiresAtMillis()));
+            values.add(new Sibling(value.getData().asReadOnlyByteBuffer(), value.getExpiresAtMillis()));
         }
         return new Siblings(
                 values,

@@ -12,6 +12,8 @@ import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.Reply;
 import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteResponse;
+import io.dynamo.internal.admin.ProtoFrame;
+import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -120,7 +122,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
                 throw new InvalidProtocolBufferException(calls.problem());
             }
             for (byte[] frame : calls.frames()) {
-                take(Call.parseFrom(frame), nowNanos);
+                take(parse(frame), nowNanos);
             }
         } catch (InvalidProtocolBufferException e) {
             end(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
@@ -129,6 +131,13 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             isReading = false;
         }
         readOn();
+    }
+
+    /** Copies the request out of a padded frame: it would keep more memory than {@link Admission} counts for it. */
+    private static Call parse(byte[] frame) throws InvalidProtocolBufferException {
+        Call call = ProtoFrame.parse(Call.parser(), frame);
+        int usedBytes = call.getSerializedSize() - call.getUnknownFields().getSerializedSize();
+        return usedBytes < frame.length ? Call.parseFrom(frame) : call;
     }
 
     private void take(Call call, long nowNanos) {
@@ -236,7 +245,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     }
 
     private synchronized void reply(Reply reply) {
-        byte[] frame = reply.toByteArray();
+        Frame frame = ProtoFrame.of(reply);
         if (!replies.hasRoomFor(frame)) {
             send();
         }

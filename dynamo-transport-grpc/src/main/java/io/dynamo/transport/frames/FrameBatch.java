@@ -1,5 +1,7 @@
 package io.dynamo.transport.frames;
 
+import com.google.common.collect.Lists;
+import io.dynamo.spi.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ public final class FrameBatch {
      */
     private static final int BYTES_MAX = (16 << 10) - 5;
 
-    private final List<byte[]> frames = new ArrayList<>(4);
+    final List<Frame> frames = new ArrayList<>(4);
     private int encodedBytes;
     private @Nullable String problem;
 
@@ -44,17 +46,21 @@ public final class FrameBatch {
     }
 
     /** Returns whether a frame should still go into this batch. An empty one takes any frame. */
-    public boolean hasRoomFor(byte[] frame) {
-        return frames.isEmpty() || frames.size() < FRAMES_MAX && encodedBytes + encodedBytes(frame.length) <= BYTES_MAX;
+    public boolean hasRoomFor(Frame frame) {
+        return frames.isEmpty() || frames.size() < FRAMES_MAX && encodedBytes + encodedBytes(frame.size()) <= BYTES_MAX;
     }
 
     public void add(byte[] frame) {
+        add(Frame.of(frame));
+    }
+
+    public void add(Frame frame) {
         frames.add(frame);
-        encodedBytes += encodedBytes(frame.length);
+        encodedBytes += encodedBytes(frame.size());
     }
 
     public List<byte[]> frames() {
-        return frames;
+        return Lists.transform(frames, Frame::bytes);
     }
 
     /** Returns the length of the encoded message. */

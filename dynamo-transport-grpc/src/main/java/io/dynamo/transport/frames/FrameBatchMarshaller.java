@@ -1,5 +1,6 @@
 package io.dynamo.transport.frames;
 
+import io.dynamo.spi.Frame;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -37,7 +38,7 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
         try {
             FrameBatch batch = new FrameBatch();
             for (int tag = in.read(); tag != -1; tag = in.read()) {
-                if (tag != TAG || batch.frames().size() == FrameBatch.FRAMES_MAX) {
+                if (tag != TAG || batch.frames.size() == FrameBatch.FRAMES_MAX) {
                     throw malformed("a batch holds field 1 only, at most " + FrameBatch.FRAMES_MAX + " times");
                 }
                 batch.add(readFrame(in));
@@ -98,15 +99,15 @@ public final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<F
             // gRPC does as much work for one byte as for many.
             byte[] header = new byte[FrameBatch.HEADER_BYTES_MAX];
             header[0] = TAG;
-            for (byte[] frame : batch.frames()) {
+            for (Frame frame : batch.frames) {
                 int end = 1;
-                int length = frame.length;
+                int length = frame.size();
                 for (; length >= 0x80; length >>>= 7) {
                     header[end++] = (byte) (length | 0x80);
                 }
                 header[end++] = (byte) length;
                 out.write(header, 0, end);
-                out.write(frame);
+                frame.writeTo(out);
             }
             return batch.encodedBytes();
         }

@@ -1,6 +1,7 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.spi.Address;
+import io.dynamo.spi.Frame;
 import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
@@ -40,8 +41,7 @@ final class Destination {
     private @Nullable PeerStream stream;
     private int failures;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Queued(byte[] bytes, String receiver) {}
+    private record Queued(Frame frame, String receiver) {}
 
     Destination(Address address, EventLoops loops, Dialer dialer, FrameStreamService frameStreamService, LogOnce log) {
         this.address = address;
@@ -53,8 +53,8 @@ final class Destination {
     }
 
     /** Queues a frame. Returns false if it will certainly not be sent. */
-    boolean offer(byte[] frame, String receiver) {
-        if (down || closed || !reserve(frame.length)) {
+    boolean offer(Frame frame, String receiver) {
+        if (down || closed || !reserve(frame.size())) {
             return false;
         }
         queue.add(new Queued(frame, receiver));
@@ -153,14 +153,14 @@ final class Destination {
     private @Nullable FrameBatch nextBatch(String node) {
         FrameBatch batch = null;
         for (Queued next = queue.peek(); next != null; next = queue.peek()) {
-            if (batch != null && !batch.hasRoomFor(next.bytes())) {
+            if (batch != null && !batch.hasRoomFor(next.frame())) {
                 break;
             }
             queue.poll();
-            release(next.bytes().length);
+            release(next.frame().size());
             if (next.receiver().isEmpty() || next.receiver().equals(node)) {
                 batch = batch == null ? new FrameBatch() : batch;
-                batch.add(next.bytes());
+                batch.add(next.frame());
             }
         }
         return batch;
@@ -239,8 +239,8 @@ final class Destination {
     }
 
     private void discard() {
-        for (Queued frame = queue.poll(); frame != null; frame = queue.poll()) {
-            release(frame.bytes().length);
+        for (Queued next = queue.poll(); next != null; next = queue.poll()) {
+            release(next.frame().size());
         }
     }
 }

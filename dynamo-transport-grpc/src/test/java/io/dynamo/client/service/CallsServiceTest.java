@@ -2,11 +2,15 @@ package io.dynamo.client.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.dynamo.client.mapping.CallProtocol;
 import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.transport.frames.FrameBatch;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -29,6 +33,7 @@ class CallsServiceTest {
 
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<CallsService.Streamed<GetResponse>> gets = new ArrayList<>();
+    private final List<PutRequest> puts = new ArrayList<>();
     private final List<FrameBatch> sent = new ArrayList<>();
     private int requested;
     private boolean isReady = true;
@@ -99,6 +104,31 @@ class CallsServiceTest {
         assertThat(gets).allMatch(call -> call.work.isCancelled());
     }
 
+    @Test
+    void put_keepsItsFrameInMemory_onlyIfThatIsNotPadded() {
+        ByteString padding = ByteString.copyFrom(new byte[10_000]);
+        ByteString put = put(ByteString.copyFromUtf8("v"));
+        ByteString unknown = UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(999, padding)
+                .build()
+                .toByteString();
+        FrameBatch batch = new FrameBatch();
+        List.of(put, put.concat(unknown), put(padding).concat(put)).forEach(frame -> batch.add(frame.toByteArray()));
+
+        service.onMessage(batch);
+
+        assertThat(puts)
+                .extracting(one -> one.getValue().asReadOnlyByteBuffer().capacity())
+                .containsExactly(put.size(), 1, 1);
+    }
+
+    private static ByteString put(ByteString value) {
+        return Call.newBuilder()
+                .setPut(PutRequest.newBuilder().setValue(value))
+                .build()
+                .toByteString();
+    }
+
     private static Call.Builder get(long id) {
         return Call.newBuilder().setId(id).setTimeoutMicros(MINUTE_MICROS).setGet(GetRequest.getDefaultInstance());
     }
@@ -119,6 +149,11 @@ class CallsServiceTest {
     @SuppressWarnings("unchecked")
     private CallsService open() {
         KeyValueGrpc.AsyncService keyValue = new KeyValueGrpc.AsyncService() {
+            @Override
+            public void put(PutRequest request, StreamObserver<WriteResponse> answer) {
+                puts.add(request);
+            }
+
             @Override
             public void get(GetRequest request, StreamObserver<GetResponse> answer) {
                 gets.add((CallsService.Streamed<GetResponse>) answer);

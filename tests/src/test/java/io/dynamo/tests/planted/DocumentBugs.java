@@ -30,7 +30,7 @@ final class DocumentBugs {
             named("a delete of a document starts no generation")
                     .in("document/Draft", "Math.max(tree.generation + 1, dot.millis())", "tree.generation"),
             named("a read ignores the remains of a deleted document")
-                    .in("NodeByteStore", "Remains.applyTo(value, remains)", "value"),
+                    .in("NodeByteStore", "Remains.applyTo(value.bytes(), remains)", "value.bytes()"),
             named("the floor of documents waits for clocks that were set back")
                     .in("Floor", "millis + STEP_MILLIS / 2", "millis")
                     .failsTest("FloorTest", "floor_thatIsAheadOfAllClocks_keepsRising"),

@@ -280,7 +280,7 @@ final class Transcript {
             return "read " + utf8(get.key());
         }
         if (message instanceof GetReplicaResponse get) {
-            return describe(get.set());
+            return get.isKnown() ? "the same versions" : describe(get.set());
         }
         if (message instanceof CoordinatePutRequest put) {
             byte[] value = put.write().value();
