@@ -44,6 +44,8 @@ final class Channels {
     /** The limit for connecting, TLS handshake and first bytes of a node. */
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    final SlowNodes slow = new SlowNodes();
+
     private final ClientSettings settings;
     private final @Nullable TrustFile trust;
     private final ChannelCredentials credentials;
@@ -199,6 +201,7 @@ final class Channels {
                 channel.shutdown();
             }
         });
+        slow.keepOnly(nodes);
         suspects.keySet().retainAll(nodes);
         answeredNanos.keySet().retainAll(nodes);
     }

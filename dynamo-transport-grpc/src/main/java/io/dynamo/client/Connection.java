@@ -102,12 +102,6 @@ final class Connection {
         return address == null ? askAny(operation, ringOf) : ask(operation, List.of(address), false, ringOf);
     }
 
-    /** Sends a get to the owners of a key, one after another, and then to the other nodes. */
-    <Q, A> CompletableFuture<A> read(
-            FailoverCall.Operation<Q, A> operation, String store, String key, ToLongFunction<A> ringOf) {
-        return ask(operation, ring.nodesFor(store, key, true), false, ringOf);
-    }
-
     /** Waits at the first node of a key's preference list, which hears of a write first. */
     CompletableFuture<Context> awaitChange(WaitRequest request) {
         return WaitCall.start(
@@ -123,11 +117,17 @@ final class Connection {
 
     private <Q, A> CompletableFuture<A> ask(
             FailoverCall.Operation<Q, A> operation, List<Address> nodes, boolean repeated, ToLongFunction<A> ringOf) {
+        return ask(operation, new Route(nodes, 0), repeated, ringOf);
+    }
+
+    /** Sends a request to the nodes of a route, one after another. */
+    <Q, A> CompletableFuture<A> ask(
+            FailoverCall.Operation<Q, A> operation, Route route, boolean repeated, ToLongFunction<A> ringOf) {
         if (closed) {
             return CompletableFuture.failedFuture(
                     new UnavailableException(operation.name() + ": the client is closed"));
         }
-        return new FailoverCall<>(operation, calls, nodes, ring.local(), repeated)
+        return new FailoverCall<>(operation, calls, route, ring.local(), repeated)
                 .start()
                 .whenComplete((answered, failure) -> {
                     if (failure instanceof WriteIdException) {

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The request keeps waiting at a node that serves other calls, or if all the other nodes are silent too. Sending it to
  * them would multiply an overload (ADR 0042).
  *
+ * <p>A request with a choice of owners avoids {@link SlowNodes}. If its node pauses, a get also asks a second owner at once.
+ * A write does not, since its retry would wait for the paused replica.
+ *
  * <p>Once the outcome of a write is unknown it stays unknown, even if a later node refuses the write.
  *
  * <p>Thread: any.
@@ -60,6 +63,7 @@ final class FailoverCall<Q, A> {
     private final Channels channels;
     private final Calls calls;
     private final Set<Address> local;
+    private final int choices;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Answered<A>> result = new CompletableFuture<>();
     private final List<ReplicaAnswer> answers = new ArrayList<>();
@@ -75,11 +79,12 @@ final class FailoverCall<Q, A> {
     /** A response and the node that sent it. */
     record Answered<A>(A answer, Address by) {}
 
-    FailoverCall(Operation<Q, A> operation, Calls calls, List<Address> nodes, Set<Address> local, boolean repeated) {
+    FailoverCall(Operation<Q, A> operation, Calls calls, Route route, Set<Address> local, boolean repeated) {
         this.operation = operation;
         this.channels = calls.channels;
         this.calls = calls;
-        this.nodes = nodes;
+        this.nodes = route.nodes();
+        this.choices = route.choices();
         this.local = local;
         this.mayHaveArrived = repeated;
     }
@@ -88,6 +93,8 @@ final class FailoverCall<Q, A> {
     CompletableFuture<Answered<A>> start() {
         if (nodes.isEmpty()) {
             result.completeExceptionally(conclusion());
+        } else if (choices > 1) {
+            channels.slow.avoid(nodes.subList(0, choices), startNanos);
         }
         tryNext();
         return result;
@@ -103,20 +110,54 @@ final class FailoverCall<Q, A> {
             attempt = new Try(nodes.get(next++));
             open.add(attempt);
             request = operation.request().apply(mayHaveArrived);
-            arm(hedgeNanos());
+            if (next == 1 && choices > 1) {
+                watchForPause(channels.slow.overdueNanos(operation.id() != null), startNanos);
+            } else {
+                arm(hedgeNanos());
+            }
         }
-        try {
-            attempt.begin(request);
-        } catch (RuntimeException e) {
-            attempt.onError(e);
+        attempt.begin(request);
+    }
+
+    /** Checks the first node at intervals, until it is time for the failover. */
+    private void watchForPause(long overdueNanos, long nowNanos) {
+        long untilFailoverNanos = startNanos + hedgeNanos() - nowNanos;
+        if (overdueNanos < untilFailoverNanos) {
+            arm(overdueNanos, () -> checkForPause(overdueNanos, nowNanos + overdueNanos));
+        } else {
+            arm(untilFailoverNanos);
+        }
+    }
+
+    private synchronized void checkForPause(long overdueNanos, long dueNanos) {
+        if (next > 1 || result.isDone()) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (!SlowNodes.isPause(overdueNanos, channels.silentNanos(nodes.get(0)), now - dueNanos)) {
+            watchForPause(overdueNanos, now);
+            return;
+        }
+        channels.slow.mark(nodes.get(0), now);
+        arm(startNanos + hedgeNanos() - now);
+        if (operation.id() == null) {
+            // This attempt does not count as open, so its failure changes nothing.
+            nodes.subList(1, choices).stream()
+                    .filter(node -> !channels.slow.isSlow(node, now))
+                    .findFirst()
+                    .ifPresent(node -> new Try(node).begin(operation.request().apply(false)));
         }
     }
 
     private void arm(long delayNanos) {
+        arm(delayNanos, this::onOverdue);
+    }
+
+    private void arm(long delayNanos, Runnable task) {
         disarm();
         if (operation.isHedged() && next < nodes.size() && !result.isDone()) {
             try {
-                hedgeTimer = channels.loop().schedule(this::onOverdue, delayNanos, TimeUnit.NANOSECONDS);
+                hedgeTimer = channels.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 // The client is closing, which ends the attempt.
                 hedgeTimer = null;
@@ -175,10 +216,12 @@ final class FailoverCall<Q, A> {
     }
 
     private void succeeded(Try attempt, A answer) {
+        long nanos = System.nanoTime() - attempt.beganNanos;
         channels.answered(attempt.node);
-        if (result.complete(new Answered<>(answer, attempt.node))) {
-            end(attempt);
+        if (result.complete(new Answered<>(answer, attempt.node)) && choices > 1) {
+            channels.slow.addLatency(operation.id() != null, nanos);
         }
+        end(attempt);
     }
 
     /**
@@ -188,8 +231,12 @@ final class FailoverCall<Q, A> {
     private void end(Try winner) {
         List<Try> others;
         synchronized (this) {
+            if (!open.remove(winner)) {
+                // A second owner has answered a get. The timer still has to find out whether the first one stays
+                // silent.
+                return;
+            }
             disarm();
-            open.remove(winner);
             others = List.copyOf(open);
         }
         others.forEach(other -> other.cancel.run());
@@ -268,6 +315,7 @@ final class FailoverCall<Q, A> {
     /** One attempt on one node. */
     private final class Try implements Calls.Listener<A> {
         private final Address node;
+        private final long beganNanos = System.nanoTime();
         private volatile boolean wasSent;
         private volatile Runnable cancel = () -> {};
 
@@ -276,7 +324,11 @@ final class FailoverCall<Q, A> {
         }
 
         void begin(Q request) {
-            cancel = calls.begin(node, operation.method(), request, Math.max(1, leftNanos()), this);
+            try {
+                cancel = calls.begin(node, operation.method(), request, Math.max(1, leftNanos()), this);
+            } catch (RuntimeException e) {
+                onError(e);
+            }
         }
 
         @Override

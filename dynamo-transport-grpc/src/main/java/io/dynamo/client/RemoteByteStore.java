@@ -99,7 +99,13 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 null,
                 Duration.ofNanos(leftNanos),
                 !request.getComplete());
-        return connection.read(get, store, key, GetResponse::getRing);
+        // A complete read waits for every member, whichever node it asks.
+        return connection.ask(get, route(key, true, !request.getComplete()), false, GetResponse::getRing);
+    }
+
+    private Route route(String key, boolean takesTurns, boolean avoidsSlowNodes) {
+        Route route = connection.ring().route(store, key, takesTurns);
+        return avoidsSlowNodes ? route : new Route(route.nodes(), 0);
     }
 
     @Override
@@ -163,8 +169,14 @@ record RemoteByteStore(Connection connection, String store, Mode mode, long gene
                 write.id(),
                 Duration.ofNanos(leftNanos),
                 true);
+        // Where the last write wins, one clock must order a client's writes. A retry waits for every replica anyway.
+        boolean isRetry = write.attempt().isRetry();
         return connection
-                .ask(operation, store, key, write.attempt().isRetry(), WriteResponse::getRing)
+                .ask(
+                        operation,
+                        route(key, false, mode == Mode.MODE_SIBLINGS && !isRetry),
+                        isRetry,
+                        WriteResponse::getRing)
                 .thenApply(ApiMapper::result);
     }
 

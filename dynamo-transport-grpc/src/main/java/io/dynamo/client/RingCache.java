@@ -54,7 +54,7 @@ final class RingCache {
     private final long firstTurn = ThreadLocalRandom.current().nextInt();
 
     private final ClientSettings settings;
-    private final Channels channels;
+    final Channels channels;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile @Nullable ClientRing ring;
     private volatile RingResponse stores = RingResponse.getDefaultInstance();
@@ -310,8 +310,13 @@ final class RingCache {
      *     same for all keys, so that concurrent gets share their messages
      */
     List<Address> nodesFor(String store, String key, boolean takesTurns) {
+        return route(store, key, takesTurns).nodes();
+    }
+
+    /** Returns the same nodes as {@link #nodesFor}, with the nearest owners that are up as the choices. */
+    Route route(String store, String key, boolean takesTurns) {
         if (!settings.followsRing()) {
-            return anyNodes();
+            return new Route(anyNodes(), 0);
         }
         ClientRing known = known();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
@@ -327,7 +332,14 @@ final class RingCache {
                 Collections.swap(nodes, 0, i);
             }
         }
-        return reachableFirst(nodes);
+        List<Address> ordered = reachableFirst(nodes);
+        int choices = 0;
+        while (choices < nearest
+                && nodes.indexOf(ordered.get(choices)) < nearest
+                && !channels.isDown(ordered.get(choices))) {
+            choices++;
+        }
+        return new Route(ordered, choices);
     }
 
     private static long rank(Address node, long turn) {

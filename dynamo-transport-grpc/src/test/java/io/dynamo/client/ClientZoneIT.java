@@ -62,7 +62,7 @@ class ClientZoneIT {
                 .with("client.zone", zone)
                 .with("client.refresh", "1h")
                 .with("client.timeout", "60s"));
-        return client.store("s", Codec.utf8(), Reconciler.siblings());
+        return client.store("s", Codec.utf8(), Reconciler.lastWriteWins());
     }
 
     private static int asked(List<ScriptedNode> zone) {

@@ -9,6 +9,7 @@ import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.internal.LatencyEstimate;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.Address;
@@ -80,6 +81,7 @@ public final class PeerLink implements Peer {
     private volatile boolean isInOtherZone;
     private volatile long placement;
     private final LatencyEstimate latency = new LatencyEstimate();
+    private final RoundTrips roundTrips = new RoundTrips();
     private final AtomicInteger longestRefusedBytes = new AtomicInteger();
     private final ResponseTracker responses = new ResponseTracker();
     // Set by the failure detector, read by the lanes.
@@ -276,16 +278,16 @@ public final class PeerLink implements Peer {
 
     @Override
     public long distanceNanos() {
-        return isInOtherZone ? latency.shortestTripNanos : 0;
+        return isInOtherZone ? roundTrips.shortestNanos : 0;
     }
 
     @Override
     public long longestTripNanos() {
-        return latency.longestTripNanos;
+        return roundTrips.longestNanos;
     }
 
     public void heartbeatAnswered(long roundTripNanos) {
-        latency.addRoundTrip(roundTripNanos);
+        roundTrips.add(roundTripNanos);
     }
 
     @Override

@@ -1,32 +1,20 @@
-package io.dynamo.core.link;
+package io.dynamo.internal;
 
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Estimates how long a member takes to answer, from the mean and the mean deviation, as TCP does (RFC 6298). Thread: any.
  * A race may lose a sample, which is harmless.
  */
-final class LatencyEstimate {
+public final class LatencyEstimate {
 
     private static final long OVERDUE_MIN_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private volatile long meanNanos;
     private volatile long deviationNanos;
-    private final long[] roundTrips = new long[16];
-    private long heartbeats;
-    volatile long shortestTripNanos;
-    volatile long longestTripNanos;
 
-    /** Adds the round trip of a heartbeat, which waits for no disk. Thread: the control lane. */
-    void addRoundTrip(long nanos) {
-        roundTrips[(int) (heartbeats++ % roundTrips.length)] = nanos;
-        var recent = Arrays.stream(roundTrips).limit(heartbeats).summaryStatistics();
-        shortestTripNanos = recent.getMin();
-        longestTripNanos = recent.getMax();
-    }
-
-    void add(long sampleNanos) {
+    /** Adds the time that one answer took. */
+    public void add(long sampleNanos) {
         long mean = meanNanos;
         if (mean == 0) {
             meanNanos = Math.max(1, sampleNanos);
@@ -39,7 +27,7 @@ final class LatencyEstimate {
     }
 
     /** Returns the time after which an answer is overdue; 0 before the first sample. */
-    long overdueNanos() {
+    public long overdueNanos() {
         return meanNanos == 0 ? 0 : meanNanos + 4 * deviationNanos + OVERDUE_MIN_NANOS;
     }
 }

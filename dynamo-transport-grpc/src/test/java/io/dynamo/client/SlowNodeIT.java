@@ -1,0 +1,179 @@
+package io.dynamo.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.client.ScriptedNode.Answer;
+import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.KeyValueGrpc;
+import io.dynamo.spi.Address;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests which requests avoid a slow node. Three of four owners are in the client's zone, and a failover takes 15 s. */
+class SlowNodeIT {
+
+    private final List<ScriptedNode> nodes = new ArrayList<>();
+    private DynamoClient client;
+    private Store<String> store;
+    private Channels channels;
+
+    @BeforeEach
+    void open() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            nodes.add(new ScriptedNode());
+            nodes.get(i).zone(i < 3 ? "eu" : "us");
+        }
+        nodes.forEach(node -> node.ring(nodes));
+        nodes.forEach(node -> node.owners(4));
+        client = DynamoClient.connect(DynamoConfig.empty()
+                .with("client.seeds", "127.0.0.1:" + nodes.get(0).port())
+                .with("client.zone", "eu")
+                .with("client.timeout", "60s"));
+        store = client.store("s", Codec.utf8(), Reconciler.siblings());
+        channels = client.ring().channels;
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        nodes.forEach(ScriptedNode::close);
+    }
+
+    private Address address(int node) {
+        return new Address("127.0.0.1", nodes.get(node).port());
+    }
+
+    private void markForGood(int node) {
+        channels.slow.mark(
+                address(node), System.nanoTime() + Duration.ofHours(1).toNanos());
+    }
+
+    private int asked() {
+        return nodes.stream().mapToInt(ScriptedNode::asked).sum();
+    }
+
+    private static void settles(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(5)).during(Duration.ofMillis(60)).until(condition);
+    }
+
+    /** Starts a get that is overdue after 10 ms. */
+    private CompletableFuture<?> get() {
+        channels.slow.addLatency(false, 1);
+        return store.async().get("k").toCompletableFuture();
+    }
+
+    @Test
+    void getsAndWritesOfSiblings_avoidASlowNode() {
+        markForGood(0);
+
+        store.put("k", "blind", Context.none());
+        store.update("k", old -> Optional.of("updated"));
+
+        assertThat(nodes.get(0).asked()).isZero();
+        assertThat(nodes.get(1).puts()).hasSize(2);
+    }
+
+    @Test
+    void lastWriteWins_staysWithTheFirstOwner_alsoWithAContext() {
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
+        markForGood(0);
+
+        last.put("k", "blind", Context.none());
+        last.update("k", old -> Optional.of("updated"));
+
+        assertThat(nodes.get(0).puts()).hasSize(2);
+    }
+
+    @Test
+    void slowNode_comesBeforeSilentAndDistantOnes() {
+        markForGood(0);
+        for (int node : List.of(1, 2)) {
+            nodes.get(node).answer(Answer.FROZEN);
+            channels.suspect(address(node));
+        }
+
+        store.put("k", "v", Context.none());
+
+        assertThat(nodes.get(0).puts()).hasSize(1);
+    }
+
+    @Test
+    @Tag("deep")
+    void overdueWrite_marksItsNode_andIsNotRepeated() {
+        store.put("first", "v", Context.none());
+        settles(() -> channels.slow.overdueNanos(true) < Long.MAX_VALUE);
+        nodes.get(0).answer(Answer.SILENCE);
+
+        var unused = store.async().put("k", "v", Context.none());
+
+        settles(() -> channels.slow.isSlow(address(0), System.nanoTime()) && asked() == 2);
+    }
+
+    @Test
+    void overdueGet_asksOneMoreOwner() {
+        nodes.forEach(node -> node.answer(Answer.SILENCE));
+
+        var unused = get();
+
+        settles(() -> asked() == 2);
+    }
+
+    @Test
+    void overdueGet_asksNoOwnerThatIsSlowOrDistant() {
+        nodes.forEach(node -> node.answer(Answer.SILENCE));
+        List.of(0, 1, 2).forEach(this::markForGood);
+
+        var unused = get();
+
+        settles(() -> asked() == 1);
+    }
+
+    /** Starts a get at node 0, whichever owner's turn it is. */
+    private CompletableFuture<FailoverCall.Answered<GetResponse>> getAtFirstNode(Duration timeout) {
+        channels.slow.addLatency(false, 1);
+        var get = new FailoverCall.Operation<>(
+                "get", KeyValueGrpc.getGetMethod(), again -> GetRequest.getDefaultInstance(), null, timeout, true);
+        Route route = client.ring().route("s", "k", false);
+        return new FailoverCall<>(
+                        get, new Calls(channels, 1 << 20), route, client.ring().local(), false)
+                .start();
+    }
+
+    @Test
+    void secondOwnerRefuses_theGetKeepsWaitingAtTheFirst() {
+        nodes.get(0).answer(Answer.AFTER_THE_OTHERS);
+        nodes.get(1).answer(Answer.OVERLOADED);
+
+        var get = getAtFirstNode(Duration.ofMinutes(1));
+        settles(() -> asked() == 2);
+        nodes.get(0).release();
+
+        assertThat(get.join().by()).isEqualTo(address(0));
+    }
+
+    @Test
+    @Tag("deep")
+    void frozenNode_becomesSuspect_thoughAnotherOwnerHasAnsweredTheGet() {
+        nodes.get(0).answer(Answer.FROZEN);
+
+        assertThat(getAtFirstNode(Duration.ofSeconds(4)).join().by()).isEqualTo(address(1));
+
+        settles(() -> channels.isDown(address(0)));
+    }
+}

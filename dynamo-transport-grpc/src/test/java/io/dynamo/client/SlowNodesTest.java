@@ -1,0 +1,59 @@
+package io.dynamo.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.spi.Address;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SlowNodesTest {
+
+    private static final long MS = 1_000_000;
+    private static final Address A = new Address("a", 1);
+    private static final Address B = new Address("b", 1);
+    private static final Address C = new Address("c", 1);
+
+    private final SlowNodes slow = new SlowNodes();
+
+    private List<Address> order(long nowNanos, Address... owners) {
+        List<Address> order = new ArrayList<>(List.of(owners));
+        slow.avoid(order, nowNanos);
+        return order;
+    }
+
+    @Test
+    void slowNode_isAvoidedForTwoSeconds() {
+        slow.mark(A, 0);
+
+        assertThat(order(1_999 * MS, A, B, C)).containsExactly(B, C, A);
+        assertThat(order(2_000 * MS, A, B, C)).containsExactly(A, B, C);
+    }
+
+    @Test
+    void severalSlowOwners_onlyTheLatestIsAvoided() {
+        slow.mark(A, 0);
+        slow.mark(B, 1);
+
+        assertThat(order(2, A, B, C)).startsWith(A);
+        assertThat(order(2, B, C, A)).startsWith(C);
+        assertThat(order(2, A, C)).startsWith(C);
+    }
+
+    @Test
+    void overdue_followsReadsAndWritesSeparately_fromTenMilliseconds() {
+        slow.addLatency(false, MS);
+        assertThat(slow.overdueNanos(true)).isEqualTo(Long.MAX_VALUE);
+        slow.addLatency(true, 80 * MS);
+
+        assertThat(slow.overdueNanos(false)).isEqualTo(10 * MS);
+        assertThat(slow.overdueNanos(true)).isBetween(80 * MS, 250 * MS);
+    }
+
+    @Test
+    void busyNode_orPausedClient_isNoPauseOfTheNode() {
+        assertThat(SlowNodes.isPause(10 * MS, 11 * MS, MS)).isTrue();
+        assertThat(SlowNodes.isPause(10 * MS, 3 * MS, MS)).isFalse();
+        assertThat(SlowNodes.isPause(10 * MS, 100 * MS, 90 * MS)).isFalse();
+    }
+}
