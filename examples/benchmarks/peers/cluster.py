@@ -116,7 +116,7 @@ class Cluster(contextlib.AbstractContextManager):
     def measure(self, case, seconds):
         """Runs the case, and adds its cost. That includes the work that it leaves behind, such as a compaction."""
         cpu, compiling = self.cpu_seconds(), self._compiler_seconds()
-        result = self.run(case, seconds)
+        result = self._count_copies(case, seconds) if case.copies else self.run(case, seconds)
         self.await_idle()
         cpu, compiling = self.cpu_seconds() - cpu, self._compiler_seconds() - compiling
         operations = result["operations"]
@@ -146,6 +146,17 @@ class Cluster(contextlib.AbstractContextManager):
 
     def cpu_seconds(self):
         return sum(cpu_seconds(Path(f"/proc/{process.pid}/stat").read_text()) for process in self.processes)
+
+    def _count_copies(self, case, seconds):
+        before = self._allocated_bytes()
+        result = self.run(case, seconds)
+        copies = (self._allocated_bytes() - before) / case.value_bytes / max(result["operations"], 1)
+        return {**result, "copies": copies - (1 - case.read_share)}  # Load.java itself makes a new value for each write.
+
+    def _allocated_bytes(self):
+        for process in self.processes:
+            process.stdin.write(b"allocated\n")
+        return sum(self._answer_of(process)["bytes"] for process in self.processes)
 
     def _compiler_seconds(self):
         total = 0

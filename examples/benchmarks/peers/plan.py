@@ -33,6 +33,7 @@ class Case:
     threads: int = 32
     rate: int = 0  # operations per second; 0 is as many as the threads can do
     pauses: bool = False  # whether one member is stopped for 100 ms again and again
+    copies: bool = False  # whether the copies of a value on all heaps are counted
     samples: int = 1
     length: int = 1  # in multiples of --seconds
 
@@ -73,6 +74,8 @@ VALUES = {
     "32 KiB": put_and_get(32 * 1024, 1000),
     "1 MB": put_and_get(1_000_000, 32, threads=4),
 }
+_, LARGE_GET = VALUES["32 KiB"]
+COPIES = [replace(case, name=f"copies-{verb}", copies=True) for verb, case in zip(("put", "get"), put_and_get(128 * 1024, 50, threads=1))]
 
 # Each suite lists cases and the peers that run them, in the order in which they run.
 SUITES = {
@@ -87,5 +90,9 @@ SUITES = {
         ([PAUSES], [DYNAMO, HAZELCAST, DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
         ([A, C], list(BY_SIZE.values())),
         ([RING, ANY], [BY_SIZE[6]]),
+    ],
+    "gaps": [
+        ([LARGE_GET], [DYNAMO, HAZELCAST]),
+        (COPIES, [DYNAMO]),
     ],
 }

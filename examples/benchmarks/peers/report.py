@@ -101,4 +101,15 @@ def print_questions(results):
            for title, case in (("the client asks any node", plan.ANY), ("the client knows the ring", plan.RING))])
 
 
-PRINTERS = {"goals": print_goals, "questions": print_questions}
+def print_large_values(results):
+    get = plan.LARGE_GET
+    table(["get of 32 KiB, CPU µs: Dynamo", "Hazelcast", "ratio", "copies of 128 KiB on the heap: put", "get"],
+          [[results.cpu(DYNAMO, get), results.cpu(HAZELCAST, get), results.ratio(DYNAMO, get, HAZELCAST, get),
+            *(results.cell(DYNAMO, case, lambda sample: f"{sample['copies']:.1f}") for case in plan.COPIES)]])
+
+
+def print_gaps(results):
+    print_large_values(results)
+
+
+PRINTERS = {"goals": print_goals, "questions": print_questions, "gaps": print_gaps}

@@ -1,8 +1,10 @@
 package peers;
 
+import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.Map;
  * input:     fill TABLE KEYS BYTES
  *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
  *            listen KEYS RATE MILLIS (PID_TO_KILL | 0)
+ *            allocated
  * </pre>
  */
 public final class Main {
@@ -59,6 +62,10 @@ public final class Main {
     }
 
     private String answer(String[] words) throws Exception {
+        if (words[0].equals("allocated")) {
+            var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            return "{\"bytes\": " + threads.getTotalThreadAllocatedBytes() + "}";
+        }
         if (words[0].equals("listen")) {
             if (listeners == null) {
                 listeners = new Listeners(peer.numbers(), Integer.parseInt(words[1]));
