@@ -127,6 +127,14 @@ public record RequestOptions(
         }
     }
 
+    /** {@return the same options with neither timeout set} */
+    public RequestOptions withoutTimeouts() {
+        return timeout == null && timeoutAtMost == null
+                ? this
+                : new RequestOptions(
+                        r, pr, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
+    }
+
     /** {@return an option that sets several options at once} It passes a remote client's options to a typed store. */
     public static Option asOption(Consumer<Builder> setter) {
         return new Option(setter);

@@ -55,6 +55,10 @@ public interface Store<V> {
      * Reads a key, merges its siblings, applies a change and writes the result. If the write was certainly not applied,
      * the function runs again on a new read, so it must have no side effects.
      *
+     * <p>Updates of a key through one node or client run in order of arrival. Up to 64 that wait with the same options,
+     * timeouts aside, share one read and one write. So the function may see changes that are not written yet. Each update
+     * has its own result, outcome and write id.
+     *
      * <p>The value keeps its time of expiry unless an option sets another; merged siblings keep the latest. Nothing is
      * written if the function changes nothing, there are no siblings, and the replicas that answered agree.
      *

@@ -15,15 +15,22 @@ final class FailedUpdates {
     private final Map<WriteId, Failed> byId = new LinkedHashMap<>();
     private long bytes;
 
-    /** A failed update; its write is null if it was certainly not applied. */
-    record Failed(String store, String key, @Nullable Write write) {
+    /**
+     * A failed update.
+     *
+     * @param write null if it was certainly not applied
+     * @param result the update's own value; a shared write also has the changes of later updates
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result) {
         long bytes() {
-            return ENTRY_BYTES + key.length() + (write == null || write.value() == null ? 0 : write.value().length);
+            long written = write == null || write.value() == null || write.value() == result ? 0 : write.value().length;
+            return ENTRY_BYTES + key.length() + written + (result == null ? 0 : result.length);
         }
     }
 
-    synchronized void add(WriteId id, String store, String key, @Nullable Write write) {
-        Failed failed = new Failed(store, key, write);
+    synchronized void add(WriteId id, String store, String key, @Nullable Write write, byte @Nullable [] result) {
+        Failed failed = new Failed(store, key, write, write == null ? null : result);
         Failed before = byId.put(id, failed);
         bytes += failed.bytes() - (before == null ? 0 : before.bytes());
         for (Iterator<Failed> oldest = byId.values().iterator();

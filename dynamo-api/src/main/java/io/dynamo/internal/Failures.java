@@ -35,7 +35,8 @@ public final class Failures {
 
     /** Gives a failure the outcome UNKNOWN, because this or an earlier attempt of the write may have been applied. */
     public static DynamoException asUnknown(WriteId id, DynamoException failure) {
-        if (failure.outcome() == Outcome.UNKNOWN && failure.writeId().isPresent()) {
+        if (failure.outcome() == Outcome.UNKNOWN
+                && failure.writeId().filter(id::equals).isPresent()) {
             return failure;
         }
         if (failure instanceof QuorumException quorum) {
@@ -47,7 +48,8 @@ public final class Failures {
                     quorum.replicas(),
                     id);
         }
-        String message = String.valueOf(failure.getMessage());
+        // The advice in the failure of a shared write names another update's id.
+        String message = String.valueOf(failure.getMessage()).replaceFirst("; the write may have been applied.*", "");
         return failure instanceof WriteIdException
                 ? new WriteIdException(message, Outcome.UNKNOWN, id)
                 : new UnavailableException(message, Outcome.UNKNOWN, id, failure);

@@ -215,19 +215,21 @@ class Operation<R> {
             Function<WriteResult, Step<R>> then,
             Function<DynamoException, Step<R>> otherwise) {
         boolean isRetry = write.attempt().isRetry();
-        unconfirmed = write.id();
+        // An update that repeats a shared write keeps its own id.
+        unconfirmed = unconfirmed == null ? write.id() : unconfirmed;
         CompletableFuture<WriteResult> sent = needsWindow() && !isRetry
-                ? stores.window.send(
-                        leftNanos,
-                        left -> bytes.write(key, write, options, left),
-                        () -> overloaded(WriteWindow.REFUSAL))
-                : attempt(() -> bytes.write(key, write, options, leftNanos));
+                ? stores.window.send(leftNanos, left -> request(write, left), () -> overloaded(WriteWindow.REFUSAL))
+                : attempt(() -> request(write, leftNanos));
         return new Step.Await<>(sent, then, failure -> {
             if (!isRetry && failure.outcome() == Outcome.NOT_APPLIED) {
                 unconfirmed = null;
             }
             return otherwise.apply(failure);
         });
+    }
+
+    CompletableFuture<WriteResult> request(Write write, long leftNanos) {
+        return bytes.write(key, write, options, leftNanos);
     }
 
     /** Sends a write once, and ends with its result. */

@@ -3,16 +3,20 @@ package io.dynamo.internal;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.internal.UpdateQueue.Turn;
 import io.dynamo.spi.NodeRuntime;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An operation that reads a key and then writes it. A store runs one of them for each key at a time (ADR 0010). */
+/** An operation that reads a key and then writes it. A store runs those of a key in order of arrival (ADR 0010). */
 class QueuedOperation<R> extends Operation<R> {
     private final UpdateQueue queue;
-    private @Nullable CompletableFuture<Void> turn;
+    private @Nullable Turn turn;
+    private boolean isWaiting;
     private boolean isInWindow;
 
     QueuedOperation(TypedStore<?> store, Verb verb, String key, RequestOptions options) {
@@ -23,27 +27,44 @@ class QueuedOperation<R> extends Operation<R> {
     /**
      * Continues when the earlier operations on the key have ended. Gives up with a quarter of the timeout left, as a
      * write that runs out of time has an unknown outcome.
+     *
+     * @param sharing if not null, an earlier update with these options may end the wait by passing on its write
      */
-    final Step<R> inTurn(Supplier<Step<R>> then) {
-        CompletableFuture<Void> mine = queue.enter(key);
-        turn = mine;
+    final Step<R> inTurn(@Nullable RequestOptions sharing, Function<@Nullable SharedWrite, Step<R>> then) {
+        CompletableFuture<@Nullable SharedWrite> mine = new CompletableFuture<>();
+        turn = queue.enter(key, turn, new UpdateQueue.Wait(sharing, mine));
         if (mine.isDone()) {
-            return begin(then);
+            return begin(mine.getNow(null), then);
         }
-        NodeRuntime.Cancellable late = stores.runtime.schedule(
-                timeoutNanos - timeoutNanos / 4,
+        isWaiting = true;
+        unlessDone(
+                mine,
+                leftNanos() - timeoutNanos / 4,
                 () -> mine.completeExceptionally(
                         overloaded("other updates of this key took most of its timeout: retry later")));
-        var unused = mine.whenComplete((taken, failure) -> late.cancel());
-        return Step.await(mine, taken -> begin(then));
+        return Step.await(mine, shared -> begin(shared, then));
     }
 
-    private Step<R> begin(Supplier<Step<R>> then) {
-        isInWindow = isAsync() && stores.window.enterUpdate();
-        if (isAsync() && !isInWindow) {
-            throw overloaded(WriteWindow.REFUSAL);
+    private Step<R> begin(@Nullable SharedWrite shared, Function<@Nullable SharedWrite, Step<R>> then) {
+        isWaiting = false;
+        // An update that shares a read adds no load.
+        if (isAsync() && shared == null) {
+            isInWindow = stores.window.enterUpdate();
+            if (!isInWindow) {
+                throw overloaded(WriteWindow.REFUSAL);
+            }
         }
-        return then.get();
+        return then.apply(shared);
+    }
+
+    /** Runs a task after a delay, unless the future is done by then. */
+    final void unlessDone(CompletableFuture<?> future, long delayNanos, Runnable task) {
+        NodeRuntime.Cancellable late = stores.runtime.schedule(Math.max(0, delayNanos), task);
+        var unused = future.whenComplete((done, failure) -> late.cancel());
+    }
+
+    final List<Turn> behind(long arrivals) {
+        return queue.behind(key, Objects.requireNonNull(turn), arrivals);
     }
 
     /** Returns the time for the next request; throws if it would be too short to get an answer. */
@@ -65,6 +86,11 @@ class QueuedOperation<R> extends Operation<R> {
             stores.window.leaveUpdate();
         }
         if (turn != null) {
+            // An interrupt may coincide with an invitation.
+            var over = turn.current.over();
+            if (isWaiting && !over.cancel(false) && !over.isCompletedExceptionally() && over.getNow(null) != null) {
+                over.getNow(null).passOn(stores.runtime.nanoTime());
+            }
             queue.leave(key, turn);
         }
     }

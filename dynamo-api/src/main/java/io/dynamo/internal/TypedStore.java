@@ -205,9 +205,12 @@ final class TypedStore<V> implements Store<V> {
         byte[] encoded = value == null ? null : encode(value);
         return new Call<>(
                 replace,
-                () -> replace.inTurn(() -> Step.await(
-                        bytes.get(key, replace.options, replace.timeForRequest()),
-                        read -> send(replace, value, encoded, DocumentContext.of(read), replace.timeForRequest()))));
+                () -> replace.inTurn(
+                        null,
+                        alone -> Step.await(
+                                bytes.get(key, replace.options, replace.timeForRequest()),
+                                read -> send(
+                                        replace, value, encoded, DocumentContext.of(read), replace.timeForRequest()))));
     }
 
     private Call<Optional<V>> change(String key, UnaryOperator<Optional<V>> change, Option... options) {

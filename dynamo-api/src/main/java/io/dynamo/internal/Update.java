@@ -10,17 +10,23 @@ import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
+import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.Document.Dot;
 import io.dynamo.api.document.DocumentValue;
+import io.dynamo.internal.SharedWrite.End;
+import io.dynamo.internal.SharedWrite.State;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +45,18 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     private long pauseNanos = PAUSE_NANOS_FIRST;
     /** The last write that was sent. */
     private @Nullable Write write;
-    // The last dot of this writer, before and after the function ran.
+    // What the function last returned.
+    private Optional<V> result = Optional.empty();
+    private byte @Nullable [] encoded;
+    // The last dot of this writer, before and after the changes.
     private @Nullable Dot previous;
     private @Nullable Dot dot;
     private long sinceMillis;
+    /** The queue's count when the read began. A later update must not use it: it could miss an acknowledged write. */
+    private long arrivals;
+
+    private @Nullable SharedWrite led;
+    private @Nullable SharedWrite followed;
 
     Update(TypedStore<V> typed, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(typed, Verb.UPDATE, key, options);
@@ -51,7 +65,17 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     }
 
     Step<Optional<V>> first() {
-        return inTurn(() -> unconfirmed == null ? read() : retry(unconfirmed));
+        return inTurn(sharing(), shared -> {
+            if (shared == null) {
+                return unconfirmed == null ? read() : retry(unconfirmed);
+            }
+            return shared.closed.isDone() ? first() : join(shared, this::changed);
+        });
+    }
+
+    /** Returns the options without the timeouts; null for a retry, and for the last try, which others must not spoil. */
+    private @Nullable RequestOptions sharing() {
+        return options.id() != null || tries >= TRIES_MAX - 1 ? null : options.withoutTimeouts();
     }
 
     /** Never runs the function after a write that may have been applied: two values must not share one id. */
@@ -71,10 +95,13 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
             unconfirmed = null;
             return read();
         }
-        return write(first.again(), Optional.ofNullable(first.value()).map(typed.codec::decode));
+        encoded = failed.result();
+        result = Optional.ofNullable(encoded).map(typed.codec::decode);
+        return write(first.again());
     }
 
     private Step<Optional<V>> read() {
+        arrivals = typed.queue.arrivals();
         return new Step.Await<>(bytes.get(key, options, timeForRequest()), this::found, failure -> {
             if (!isWorthAnotherTry(failure)) {
                 throw failure;
@@ -92,11 +119,11 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         Optional<V> value = read.value();
         Optional<Document> history = history(siblings, value);
         if (history.isEmpty() || !typed.documents.shouldSettle(history.get(), siblings.floorMillis())) {
-            return apply(siblings, read, value, history);
+            return apply(read, value, history);
         }
         UnaryOperator<Document> settling = typed.documents.takeSettling(key);
         if (settling != null) {
-            return apply(siblings, read, withDocument(value, settling), history.map(settling));
+            return apply(read, withDocument(value, settling), history.map(settling));
         }
 
         long askedNanos = stores.runtime.nanoTime();
@@ -108,10 +135,10 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
                 .whenComplete((all, failure) ->
                         typed.documents.readUpTo(failure == null ? all.beforeMillis() : 0, askedNanos));
         if (waits) {
-            return new Step.Await<>(complete, this::settle, failure -> apply(siblings, read, value, history));
+            return new Step.Await<>(complete, this::settle, failure -> apply(read, value, history));
         }
         typed.documents.settleLater(key, complete.thenApplyAsync(this::settling, stores.runtime.callbacks()));
-        return apply(siblings, read, value, history);
+        return apply(read, value, history);
     }
 
     private UnaryOperator<Document> settling(CompleteRead complete) {
@@ -124,7 +151,6 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         TypedReadResult<V> read = new TypedReadResult<>(typed, key, complete.siblings());
         Optional<V> settled = withDocument(read.value(), document -> document.settle(complete.beforeMillis()));
         return apply(
-                complete.siblings(),
                 read,
                 settled,
                 history(complete.siblings(), settled).map(document -> document.settle(complete.beforeMillis())));
@@ -137,30 +163,124 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
                 : Remains.seenBy(siblings);
     }
 
-    private Step<Optional<V>> apply(
-            Siblings siblings, TypedReadResult<V> read, Optional<V> old, Optional<Document> history) {
+    private Step<Optional<V>> apply(TypedReadResult<V> read, Optional<V> old, Optional<Document> history) {
+        State found = new State(read.read, null, null);
+        RequestOptions sharing = sharing();
+        List<UpdateQueue.Turn> waiting = behind(arrivals);
+        if (sharing == null || waiting.isEmpty()) {
+            return commit(changed(found, read, old, history));
+        }
+        SharedWrite shared = new SharedWrite(found, waiting, sharing, stores.runtime.nanoTime() + timeoutNanos / 8);
+        return join(shared, before -> changed(before, read, old, history));
+    }
+
+    /** Adds this update's change to a shared write, and becomes its leader or a follower. */
+    private Step<Optional<V>> join(SharedWrite shared, UnaryOperator<State> step) {
+        State before = shared.state();
+        State after;
+        boolean isAdded;
+        try {
+            after = step.apply(before);
+            if (after != before) {
+                // Throws if the function has used up the timeout, while the outcome is still certain.
+                var unused = timeForRequest();
+            }
+            isAdded = shared.add(after);
+        } catch (RuntimeException e) {
+            if (before.write() == null) {
+                throw e;
+            }
+            // The function has seen unwritten changes. If they are never applied, it may have no reason to throw.
+            return follow(shared, end -> {
+                throw e;
+            });
+        } finally {
+            shared.passOn(stores.runtime.nanoTime());
+        }
+        if (after.write() == null) {
+            return new Step.Done<>(result);
+        }
+        if (before.write() == null) {
+            led = shared;
+            unlessDone(shared.closed, leftNanos() / 2, () -> shared.closed.complete(null));
+            return Step.await(shared.closed, closed -> commit(shared.state()));
+        }
+        if (!isAdded) {
+            return startAgain();
+        }
+        followed = shared;
+        unconfirmed = stores.newWriteId();
+        return follow(shared, end -> confirm(shared, end));
+    }
+
+    /** Waits for the leader, and starts again if its write was not applied. */
+    private Step<Optional<V>> follow(SharedWrite shared, Function<End, Step<Optional<V>>> then) {
+        CompletableFuture<End> mine = shared.ended.copy();
+        unlessDone(
+                mine,
+                leftNanos(),
+                () -> mine.completeExceptionally(
+                        new UnavailableException(this + ": timed out waiting for a write shared with other updates")));
+        return Step.await(mine, end -> end.write() == null ? startAgain() : then.apply(end));
+    }
+
+    private Step<Optional<V>> startAgain() {
+        followed = null;
+        unconfirmed = null;
+        tries++;
+        return first();
+    }
+
+    /** Repeats a write that its leader has given up on, perhaps only because of an interrupt or a shorter timeout. */
+    private Step<Optional<V>> confirm(SharedWrite shared, End end) {
+        if (shared.isConfirmed) {
+            return new Step.Done<>(result);
+        }
+        if (end.failure() instanceof DynamoException known && leftNanos() < timeoutNanos / 4) {
+            throw known;
+        }
+        Write again = Objects.requireNonNull(end.write()).again();
+        return inTurn(null, alone -> shared.isConfirmed ? new Step.Done<>(result) : write(again));
+    }
+
+    private State changed(State before) {
+        TypedReadResult<V> read = new TypedReadResult<>(typed, key, before.visible());
+        Optional<V> old = read.value();
+        return changed(before, read, old, history(read.read, old));
+    }
+
+    /** Runs the function. Returns {@code before} if that leaves nothing more to write. */
+    private State changed(State before, TypedReadResult<V> read, Optional<V> old, Optional<Document> history) {
         Optional<V> pending = Objects.requireNonNull(change.apply(old), "the function must not return null");
         WriteId id = stores.newWriteId();
-        sinceMillis = 0;
+        Write earlier = before.write();
+        long floorMillis = before.read().floorMillis();
+        dot = before.dot();
+        sinceMillis = earlier == null ? 0 : earlier.sinceMillis();
         Optional<Document> cleared = history.map(Document::clear);
-        Optional<V> changed = withDocument(
-                pending, document -> stamp(cleared.map(document::after).orElse(document), id, siblings.floorMillis()));
-        byte[] value = changed.map(typed::encode).orElse(null);
-        if (isUnchanged(siblings, value)) {
-            return new Step.Done<>(changed);
+        result = withDocument(
+                pending, document -> stamp(cleared.map(document::after).orElse(document), id, floorMillis));
+        encoded = result.map(typed::encode).orElse(null);
+        if (isUnchanged(read.read, encoded)) {
+            return before;
         }
-        byte[] remains = value == null && cleared.isPresent()
-                ? Document.CODEC.encode(stamp(cleared.get(), id, siblings.floorMillis()))
+        byte[] remains = encoded == null && cleared.isPresent()
+                ? Document.CODEC.encode(stamp(cleared.get(), id, floorMillis))
                 : null;
-        Expiry expiry = options.expiry() != null ? options.expiry() : read.expiry();
-        return write(new Write(value, siblings.context(), expiry, id, Attempt.FIRST, sinceMillis, remains), changed);
+        Expiry kept = earlier == null || old.isEmpty() ? read.expiry() : earlier.expiry();
+        Expiry expiry = options.expiry() != null ? options.expiry() : kept;
+        WriteId leader = earlier == null ? id : earlier.id();
+        Write all = new Write(encoded, before.read().context(), expiry, leader, Attempt.FIRST, sinceMillis, remains);
+        return new State(before.read(), all, dot);
     }
 
     private Document stamp(Document document, WriteId id, long floorMillis) {
-        previous = typed.documents.lastDot(key);
-        Document.Stamped stamped = document.stamp(id, floorMillis, previous);
+        Document.Stamped stamped = document.stamp(id, floorMillis, dot != null ? dot : typed.documents.lastDot(key));
         dot = stamped.dot();
-        sinceMillis = stamped.sinceMillis();
+        // The floor must not have passed any change of the write (ADR 0046).
+        if (sinceMillis == 0 || stamped.sinceMillis() != 0 && stamped.sinceMillis() < sinceMillis) {
+            sinceMillis = stamped.sinceMillis();
+        }
         return stamped.document();
     }
 
@@ -187,25 +307,62 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
                 any -> any instanceof DocumentValue<?> held ? (V) held.with(step.apply(held.document())) : any);
     }
 
-    private Step<Optional<V>> write(Write next, Optional<V> changed) {
+    private Step<Optional<V>> commit(State state) {
+        if (state.write() == null) {
+            return new Step.Done<>(result);
+        }
+        dot = state.dot();
+        sinceMillis = state.write().sinceMillis();
+        previous = sinceMillis == 0 ? null : typed.documents.lastDot(key);
+        return write(state.write());
+    }
+
+    private Step<Optional<V>> write(Write next) {
         long leftNanos = timeForRequest();
         write = next;
-        replaceDot(previous, dot);
-        return send(next, leftNanos, result -> new Step.Done<>(changed), failure -> {
+        if (!next.attempt().isRetry()) {
+            replaceDot(previous, dot);
+        }
+        return send(next, leftNanos, acknowledged -> new Step.Done<>(result), failure -> {
             if (unconfirmed != null) {
-                return repeat(next, changed, failure);
+                return repeat(next, failure);
             }
             write = null;
             replaceDot(dot, previous);
-            if (!isWorthAnotherTry(failure)) {
+            boolean triesAgain = isWorthAnotherTry(failure);
+            releaseFollowers(failure);
+            if (!triesAgain) {
                 throw failure;
             }
             return read();
         });
     }
 
+    /** Treats a shared value that is too large as a refusal, since the leader's own change may fit. */
+    @Override
+    CompletableFuture<WriteResult> request(Write next, long leftNanos) {
+        if (led == null) {
+            return super.request(next, leftNanos);
+        }
+        var sent = WriteWindow.begin(left -> super.request(next, left), leftNanos);
+        return Failures.cancelling(sent, sent.exceptionally(thrown -> {
+            throw Failures.unwrap(thrown) instanceof IllegalArgumentException refusal
+                    ? new UnavailableException(this + ": " + refusal.getMessage())
+                    : Failures.unchecked(thrown);
+        }));
+    }
+
+    private void releaseFollowers(@Nullable Throwable failure) {
+        if (led != null) {
+            led.closed.complete(null);
+            led.isConfirmed = failure == null;
+            led.ended.complete(new End(write, failure));
+            led = null;
+        }
+    }
+
     /** Retries a write whose outcome is unknown, with exponential backoff, until the timeout ends (ADR 0008). */
-    private Step<Optional<V>> repeat(Write sent, Optional<V> changed, DynamoException failure) {
+    private Step<Optional<V>> repeat(Write sent, DynamoException failure) {
         long spareNanos = leftNanos() - timeoutNanos / 16;
         if (!isRetryable(failure) || spareNanos <= 0) {
             throw failure;
@@ -220,12 +377,13 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
             if (!hasTime()) {
                 throw failure;
             }
-            return write(sent.again(), changed);
+            return write(sent.again());
         });
     }
 
     private boolean isWorthAnotherTry(DynamoException failure) {
-        return isRetryable(failure) && ++tries < TRIES_MAX && hasTime();
+        // A shared write may have been refused because of a follower's change.
+        return (led != null || isRetryable(failure)) && ++tries < TRIES_MAX && hasTime();
     }
 
     private boolean isRetryable(DynamoException failure) {
@@ -238,12 +396,21 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
     @Override
     void ended(@Nullable Throwable failure) {
         if (write != null && options.id() != null) {
-            stores.failedUpdates.add(options.id().id(), store, key, write);
+            stores.failedUpdates.add(options.id().id(), store, key, write, encoded);
         }
         // If a retry fails before sending anything, keep what was recorded for the first attempt.
         if (failure instanceof DynamoException known && (write != null || unconfirmed == null)) {
-            known.writeId().ifPresent(id -> stores.failedUpdates.add(id, store, key, write));
+            known.writeId().ifPresent(id -> stores.failedUpdates.add(id, store, key, write, encoded));
         }
+        WriteId own = unconfirmed;
+        if (followed != null && failure == null) {
+            followed.isConfirmed = true;
+        } else if (followed != null && own != null) {
+            // The leader may still be writing. A retry waits behind it in the queue.
+            var unused =
+                    followed.ended.thenAccept(end -> stores.failedUpdates.add(own, store, key, end.write(), encoded));
+        }
+        releaseFollowers(failure);
         super.ended(failure);
     }
 }

@@ -121,7 +121,7 @@ public final class WriteWindow {
         return false;
     }
 
-    private static <T> CompletableFuture<T> begin(LongFunction<CompletableFuture<T>> write, long leftNanos) {
+    static <T> CompletableFuture<T> begin(LongFunction<CompletableFuture<T>> write, long leftNanos) {
         try {
             return write.apply(leftNanos);
         } catch (RuntimeException | Error e) {

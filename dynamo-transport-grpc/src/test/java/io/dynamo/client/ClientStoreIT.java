@@ -1,8 +1,16 @@
 package io.dynamo.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 
 /** The stores of a remote client keep the contract. */
 class ClientStoreIT extends StoreContract {
@@ -11,5 +19,21 @@ class ClientStoreIT extends StoreContract {
     Dynamo open(Clusters cluster) {
         return DynamoClient.connect(
                 DynamoConfig.of(Map.of("client.seeds", cluster.seed("a"), "client.timeout", "30s")));
+    }
+
+    @Test
+    void update_thatMakesASharedValueTooLarge_failsAlone() {
+        AsyncStore<String> store = texts("shared").async();
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        store.update("k", old -> queued.thenApply(all -> old).join());
+        var calls = List.of("a", "x".repeat(1 << 20), "b").stream()
+                .map(more -> store.update("k", old -> Optional.of(old.orElse("") + more))
+                        .toCompletableFuture())
+                .toList();
+        queued.complete(null);
+
+        assertThat(calls.get(0).join()).contains("a");
+        assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThat(calls.get(2).join()).contains("ab");
     }
 }

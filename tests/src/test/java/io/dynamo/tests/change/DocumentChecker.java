@@ -155,7 +155,10 @@ final class DocumentChecker {
         if (seen.fate == Fate.NOT_APPLIED || seen == reader) {
             throw new AssertionError(key + ": a read shows update " + seen + ", which was refused");
         }
-        seen.fate = Fate.APPLIED;
+        // Updates that share a write see each other before it is sent (ADR 0061).
+        if (!seen.node.equals(reader.node) || seen.ended.compareTo(reader.began) <= 0) {
+            seen.fate = Fate.APPLIED;
+        }
         reader.past.or(seen.past);
         reader.gone.or(seen.gone);
         if (!seen.isDelete) {

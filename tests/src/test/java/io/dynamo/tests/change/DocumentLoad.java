@@ -6,6 +6,7 @@ import io.dynamo.api.AsyncStore;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.testkit.internal.VirtualHosts;
@@ -116,7 +117,34 @@ final class DocumentLoad {
                 update(write, old -> Optional.of(change(write, old)));
             }
         }
+        if (!open.isEmpty() && random.nextInt(12) == 0 && hosts.now().compareTo(restsUntil) >= 0) {
+            burst(open.get(random.nextInt(open.size())));
+        }
         hosts.after(Duration.ofMillis(random.nextInt(3_000)), this::tick);
+    }
+
+    /** Starts updates that can share a write. Some delete, throw, or have little time. */
+    private void burst(String node) {
+        Option r = Option.r(quorum());
+        Option w = Option.w(quorum());
+        AsyncStore<Document> store = store(node);
+        for (int left = 3 + random.nextInt(6); left > 0; left--) {
+            Write write = checker.begin(node);
+            int kind = random.nextInt(20);
+            UnaryOperator<Optional<Document>> change = old -> {
+                checker.read(write, old.orElse(Document.EMPTY));
+                if (kind == 0 && hasDeletes) {
+                    checker.delete(write);
+                    return Optional.empty();
+                }
+                if (kind == 1) {
+                    throw new UnavailableException("the function fails");
+                }
+                return Optional.of(change(write, old.orElse(Document.EMPTY)));
+            };
+            Option timeout = Option.timeoutAtMost(Duration.ofMillis(kind < 14 ? 10_000 : 1 + random.nextInt(30)));
+            send(write, RETRIES, timeout, option -> store.update(key, change, option, r, w));
+        }
     }
 
     private void update(Write write, Function<Document, Optional<Document>> change) {

@@ -22,6 +22,15 @@ final class DocumentBugs {
                     .in("Document", "previous.millis >= floorMillis && ", "")
                     .in("Document", "draft.finish(), from.millis)", "draft.finish(), millis)")
                     .failsTest("FloorTest", "add_onACopyThatMissedSettling_countsOnce"),
+            named("a shared write has the stamp of its last change")
+                    .in("internal/Update", "earlier == null ? 0 : earlier.sinceMillis()", "0")
+                    .failsTest("SharedWriteTest", "group_whoseFirstChangeFallsBelowTheFloor_countsOnce"),
+            named("updates that share a write report one id")
+                    .in("internal/Update", "unconfirmed = stores.newWriteId()", "unconfirmed = before.write().id()")
+                    .failsTest("SharedWriteTest", "unknownWrite_givesEachUpdateItsOwnId_whoseRetryCountsOnce"),
+            named("an update shares a read that began before its call")
+                    .in("UpdateQueue", " && other.arrival < arrivals", "")
+                    .failsTest("SharedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),
             named("a document does not subtract its deductions")
                     .in("document/Tree", "taken.isEmpty() ? 0 : taken.last().total()", "0"),
