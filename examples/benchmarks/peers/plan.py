@@ -61,6 +61,8 @@ RING = replace(PACED, name="ring", rate=500, samples=2, length=2)
 ANY = replace(RING, name="any", table="values/any")
 RECORD = Case("record", 0, "records", keys=1000, value_bytes=75)  # 100 characters of Base64
 COUNTER = Case("counter", 0, "counters", keys=1000, value_bytes=0)
+HOT = replace(COUNTER, name="hot", keys=1)
+HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
 
 
 def put_and_get(value_bytes, keys, threads=32):
@@ -92,6 +94,7 @@ SUITES = {
         ([RING, ANY], [BY_SIZE[6]]),
     ],
     "gaps": [
+        ([HOT, HOT_PACED], [DYNAMO]),
         ([LARGE_GET], [DYNAMO, HAZELCAST]),
         (COPIES, [DYNAMO]),
     ],
