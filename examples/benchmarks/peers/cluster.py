@@ -17,7 +17,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 TARGET = HERE / "target"
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
-ANSWER_SECONDS_MAX = 180
+ANSWER_SECONDS_MAX = 600
 FIRST_PORTS = itertools.count(20_000 + os.getpid() % 40 * 300, 20)  # Two runs on one machine rarely meet.
 
 

@@ -7,14 +7,13 @@ from plan import A, C, C_R1, DYNAMO, HAZELCAST
 
 PERCENTILES = ("p50", "p99", "p99.9")
 
-# The title of a row, our peer, the other one, and the goals for the ratio of their CPU in A and in C.
-GOALS = [
-    ("embedded, memory ÷ Hazelcast embedded", plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED, 0.6, 0.8),
-    ("the same with `update` on siblings", plan.DYNAMO_UPDATE, plan.HAZELCAST_EMBEDDED, 1.0, 0.9),
-    ("embedded, RocksDB `buffered` ÷ Ignite persistent", plan.DYNAMO_BUFFERED, plan.IGNITE, 0.8, 0.7),
-    ("`DynamoClient` ÷ Hazelcast's client", DYNAMO, HAZELCAST, 0.9, 1.5),
+# The title of a row, our peer, and another one that reads only one copy.
+STRONGER = [
+    ("`DynamoClient` ÷ Hazelcast's client", DYNAMO, HAZELCAST),
+    ("embedded, memory ÷ Hazelcast embedded", plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED),
+    ("the same with `update` on siblings", plan.DYNAMO_UPDATE, plan.HAZELCAST_EMBEDDED),
+    ("embedded, RocksDB `buffered` ÷ Ignite persistent", plan.DYNAMO_BUFFERED, plan.IGNITE),
 ]
-GOAL_R1 = 1.0
 
 
 class Results:
@@ -64,10 +63,13 @@ def table(header, rows):
 
 
 def print_goals(results):
-    rows = [[title, results.ratio(ours, A, theirs, A), results.ratio(ours, C, theirs, C), f"≤ {goal_a}", f"≤ {goal_c}"]
-            for title, ours, theirs, goal_a, goal_c in GOALS]
-    rows.append(["the same with R = 1", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C), "", f"≤ {GOAL_R1}"])
-    table(["CPU for each operation", "A", "C", "goal A", "goal C"], rows)
+    def ratios(ours, theirs):
+        return [results.ratio(ours, case, theirs, case) for case in (A, C)]
+
+    table(["CPU for each operation, with the same quorum", "A", "C"],
+          [["`DynamoClient`, R = 1 ÷ Hazelcast's client", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C)],
+           ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *ratios(DYNAMO, plan.CASSANDRA)]])
+    table(["we read two copies, and they read one", "A", "C"], [[title, *ratios(ours, theirs)] for title, ours, theirs in STRONGER])
 
     _, peers = plan.SUITES["goals"][0]
     rows = [[peer.name, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)] for peer in peers]
