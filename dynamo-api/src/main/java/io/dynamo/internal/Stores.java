@@ -121,6 +121,11 @@ public final class Stores {
                 : 0;
     }
 
+    /** Returns a view of a store for a bulk job, or the store itself; see {@link ByteStore#batched}. */
+    public static <V> Store<V> batched(Store<V> store) {
+        return store instanceof TypedStore<V> typed ? typed.batched() : store;
+    }
+
     /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */
     public static boolean isAhead(Document document, ReadResult<?> read) {
         return read instanceof TypedReadResult<?> typed && typed.isBehind(document);

@@ -28,8 +28,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -43,10 +45,11 @@ final class TypedStore<V> implements Store<V> {
     final String name;
     final Codec<V> codec;
     final Reconciler<V> reconciler;
-    final UpdateQueue queue = new UpdateQueue();
+    final UpdateQueue queue;
     final DocumentWriter documents;
     volatile boolean hasSessions;
-    private final AsyncStore<V> async = new Async();
+    private final Executor steps;
+    private final Async async = new Async();
 
     TypedStore(Stores stores, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
         this.stores = stores;
@@ -55,6 +58,34 @@ final class TypedStore<V> implements Store<V> {
         this.codec = codec;
         this.reconciler = reconciler;
         this.documents = new DocumentWriter(stores);
+        this.queue = new UpdateQueue();
+        this.steps = stores.runtime.callbacks();
+    }
+
+    private TypedStore(TypedStore<V> plain, ByteStore batched) {
+        this.stores = plain.stores;
+        this.bytes = batched;
+        this.name = plain.name;
+        this.codec = plain.codec;
+        this.reconciler = plain.reconciler;
+        this.documents = plain.documents;
+        this.queue = plain.queue;
+        this.steps = Operation.IN_BATCH;
+    }
+
+    /** Returns this store on {@link ByteStore#batched}, or itself if that makes no difference. */
+    TypedStore<V> batched() {
+        ByteStore batched = bytes.batched();
+        return batched == bytes ? this : new TypedStore<>(this, batched);
+    }
+
+    /** Begins a put without a context, and reports the size of its value before it returns. */
+    CompletionStage<WriteResult> put(String key, V value, IntConsumer size, Option... options) {
+        return async.start(() -> {
+            byte[] encoded = encode(value);
+            size.accept(encoded.length);
+            return replace(key, value, encoded, options);
+        });
     }
 
     /** An operation with its first step, ready to run blocking or asynchronously. */
@@ -200,9 +231,12 @@ final class TypedStore<V> implements Store<V> {
 
     /** Does not decode the old value, so it also replaces a value that cannot be read. */
     private Call<WriteResult> replace(String key, @Nullable V value, Option... options) {
+        return replace(key, value, value == null ? null : encode(value), options);
+    }
+
+    private Call<WriteResult> replace(String key, @Nullable V value, byte @Nullable [] encoded, Option... options) {
         Verb verb = value == null ? Verb.REMOVE : Verb.REPLACE;
         QueuedOperation<WriteResult> replace = new QueuedOperation<>(this, verb, key, RequestOptions.of(verb, options));
-        byte[] encoded = value == null ? null : encode(value);
         return new Call<>(
                 replace,
                 () -> replace.inTurn(
@@ -322,7 +356,7 @@ final class TypedStore<V> implements Store<V> {
         private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {
             try {
                 Call<R> call = prepare.get();
-                return call.operation().start(call.first(), stores.runtime.callbacks());
+                return call.operation().start(call.first(), steps);
             } catch (RuntimeException e) {
                 return CompletableFuture.failedFuture(e);
             }

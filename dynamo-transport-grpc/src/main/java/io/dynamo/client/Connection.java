@@ -6,6 +6,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.internal.CallerTimeout;
+import io.dynamo.internal.Failures;
 import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.NodeRuntime;
@@ -115,7 +116,7 @@ final class Connection {
         return ask(operation, ring.anyNodes(), false, ringOf);
     }
 
-    private <Q, A> CompletableFuture<A> ask(
+    <Q, A> CompletableFuture<A> ask(
             FailoverCall.Operation<Q, A> operation, List<Address> nodes, boolean repeated, ToLongFunction<A> ringOf) {
         return ask(operation, new Route(nodes, 0), repeated, ringOf);
     }
@@ -124,8 +125,9 @@ final class Connection {
     <Q, A> CompletableFuture<A> ask(
             FailoverCall.Operation<Q, A> operation, Route route, boolean repeated, ToLongFunction<A> ringOf) {
         if (closed) {
+            var refusal = new UnavailableException(operation.name() + ": the client is closed");
             return CompletableFuture.failedFuture(
-                    new UnavailableException(operation.name() + ": the client is closed"));
+                    repeated && operation.id() != null ? Failures.asUnknown(operation.id(), refusal) : refusal);
         }
         return new FailoverCall<>(operation, calls, route, ring.local(), repeated)
                 .start()

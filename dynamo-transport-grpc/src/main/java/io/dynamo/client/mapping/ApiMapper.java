@@ -62,7 +62,7 @@ public final class ApiMapper {
                 .build();
     }
 
-    static WriteId writeId(io.dynamo.proto.WriteId id) {
+    public static WriteId writeId(io.dynamo.proto.WriteId id) {
         return new WriteId(id.getEpochMillis(), id.getRandom());
     }
 

@@ -2,6 +2,7 @@ package io.dynamo.client.service;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.OverloadedException;
+import io.dynamo.client.proto.BulkRequest;
 import io.dynamo.client.proto.DeleteDocumentRequest;
 import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.internal.Failures;
@@ -55,7 +56,8 @@ abstract class AdmittedCall implements Admission.Call {
         this.admission = admission;
         this.loop = loop;
         this.quorums = request instanceof PatchRequest || request instanceof DeleteDocumentRequest ? 2 : 1;
-        this.bytes = CALL_BYTES + (long) request.getSerializedSize();
+        long keys = request instanceof BulkRequest batch ? batch.getEntriesCount() : 0;
+        this.bytes = CALL_BYTES * (1 + keys) + request.getSerializedSize();
         this.limitNanos = Math.min(
                 streamed == null ? leftOf(context.getDeadline()) : streamed.leftNanos,
                 timeoutMillis == 0
@@ -118,12 +120,20 @@ abstract class AdmittedCall implements Admission.Call {
         context.run(() -> {
             // The call holds its slot until the event loop handles its response. Otherwise a lagging loop would admit
             // every call that it reads, while the rest queue up unnoticed in the socket buffers.
-            var unused = serve().whenCompleteAsync(
-                            (done, failure) -> admission.ended(admission.nowNanos() - startNanos
-                                            > leftNanos / 4 * quorums
-                                    || failure != null && Failures.unwrap(failure) instanceof OverloadedException),
-                            loop);
+            var unused = serve().whenCompleteAsync((done, failure) -> end(startNanos, failure), loop);
         });
+    }
+
+    /** Runs one key of a batch, which holds a slot of its own until it ends. */
+    final <T> CompletionStage<T> part(Supplier<CompletionStage<T>> work) {
+        long startNanos = admission.nowNanos();
+        admission.enterPart();
+        return attempt(work).whenComplete((done, failure) -> end(startNanos, failure));
+    }
+
+    private void end(long startNanos, @Nullable Throwable failure) {
+        admission.ended(admission.nowNanos() - startNanos > leftNanos / 4 * quorums
+                || failure != null && Failures.unwrap(failure) instanceof OverloadedException);
     }
 
     /** Reports an exception of the work as a failed stage. */

@@ -159,9 +159,9 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Content(byte @Nullable [] value, byte @Nullable [] remains) {}
+    record Content(byte @Nullable [] value, byte @Nullable [] remains) {}
 
-    private static CompletionStage<WriteResult> write(
+    static CompletionStage<WriteResult> write(
             AdmittedCall call,
             ByteStore store,
             String key,

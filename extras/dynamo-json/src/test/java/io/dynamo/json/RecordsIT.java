@@ -16,8 +16,12 @@ import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
+import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,6 +79,25 @@ class RecordsIT {
 
     private static Dynamo dynamo(String kind) {
         return kind.equals("node") ? cluster.node("a") : client;
+    }
+
+    @Test
+    @Tag("deep")
+    void restore_throughAClient_writesItsBatches_andKeepsOtherValues(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("backup");
+        Store<String> copy = client.store("copy", Codec.utf8(), Reconciler.siblings());
+        String line = "{'store':'copy','key':'k#','values':[{'text':'k#'},{'text':'sibling'}]}".replace('\'', '"');
+        Files.write(
+                file,
+                IntStream.range(0, 700).mapToObj(i -> line.replace("#", "" + i)).toList());
+        copy.put("k699", "other");
+        Restore restore = Restore.from(file).handMade().fullSpeed().store("copy");
+
+        assertThat(restore.into(client).keys())
+                .isEqualTo(Map.of(Restore.Effect.CREATED, 699L, Restore.Effect.KEPT, 1L));
+        assertThat(restore.overwrite().into(client).keys())
+                .isEqualTo(Map.of(Restore.Effect.EQUAL, 699L, Restore.Effect.REPLACED, 1L));
+        assertThat(copy.get("k699").siblings()).containsExactlyInAnyOrder("k699", "sibling");
     }
 
     @ParameterizedTest
