@@ -2,6 +2,7 @@
 """Measures Dynamo beside other stores, and prints the results as Markdown tables."""
 import argparse
 import contextlib
+import itertools
 import json
 import sys
 import time
@@ -37,12 +38,24 @@ def prepare(cluster, cases, options):
     log(f"{name} is warm")
 
 
+def run_jobs(peers, options):
+    """Runs each series of jobs on fresh processes, up to the last job that was asked for."""
+    for series, peer in itertools.product(plan.SERIES, peers):
+        if asked := [series.index(case) for case in cases_of(peer, options) if case in series]:
+            with Cluster(replace(peer, keys_max=min(peer.keys_max, options.keys))) as cluster:
+                cluster.start()
+                cluster.await_idle()
+                for case in series[:max(asked) + 1]:
+                    for _ in range(case.samples):
+                        record(peer, case, cluster.measure(case, None), options.results)
+
+
 def run_group(peers, options):
     """Starts and warms each cluster once. Then they take turns, case by case."""
     with contextlib.ExitStack() as stack:
         work = {}
         for peer in peers:
-            if cases := cases_of(peer, options):
+            if cases := [case for case in cases_of(peer, options) if not case.job]:
                 cluster = stack.enter_context(Cluster(replace(peer, keys_max=min(peer.keys_max, options.keys))))
                 prepare(cluster, cases, options)
                 work[cluster] = cases
@@ -68,7 +81,7 @@ def parse_options():
     parser.add_argument("--cases", nargs="+", metavar="CASE", help="only these, as plan.py names them")
     parser.add_argument("--warm", type=int, default=60, help="seconds of load before a cluster is measured")
     parser.add_argument("--seconds", type=float, default=6, help="length of a sample")
-    parser.add_argument("--keys", type=int, default=100_000, help="most keys of a case")
+    parser.add_argument("--keys", type=int, default=200_000, help="most keys of a case")
     parser.add_argument("--results", type=Path, default=TARGET / "results.jsonl", help="samples are appended; the last run of each cell is printed")
     parser.add_argument("--print", action="store_true", help="measure nothing, and print the tables")
     parser.add_argument("--without-compilers", action="store_true", help="print the CPU time without that of the JVMs' compiler threads")
@@ -82,6 +95,7 @@ def main():
     problems = []
     for group in [] if options.print else plan.GROUPS:
         try:
+            run_jobs(group, options)
             run_group(group, options)
         except Failure as failure:  # The other groups are still worth their time.
             log(failure)

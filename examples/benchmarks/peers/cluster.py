@@ -110,6 +110,8 @@ class Cluster(contextlib.AbstractContextManager):
 
     def run(self, case, seconds):
         """Returns the counts and latencies that Tally.java reports."""
+        if case.job:
+            return self._ask(case.job, case.table, self._keys(case), case.value_bytes)
         with self._pausing_a_member() if case.pauses else contextlib.nullcontext():
             return self._ask("run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate, int(seconds * 1000))
 
@@ -119,7 +121,7 @@ class Cluster(contextlib.AbstractContextManager):
         result = self._count_copies(case, seconds) if case.copies else self.run(case, seconds)
         self.await_idle()
         cpu, compiling = self.cpu_seconds() - cpu, self._compiler_seconds() - compiling
-        operations = result["operations"]
+        operations, seconds = result["operations"], result.get("seconds", seconds)
         return {**result, "cpu_micros": cpu * 1e6 / max(operations, 1), "per_second": operations / seconds, "compiler_share": compiling / cpu}
 
     def listen(self, keys, rate, seconds, victim=None):

@@ -14,7 +14,7 @@ class Peer:
     store: str  # src/peers has a class for each.
     options: str = FULL_JVM
     nodes: int = 3
-    keys_max: int = 100_000
+    keys_max: int = 200_000
     warm_share: float = 1  # of --warm
 
     @property
@@ -36,6 +36,7 @@ class Case:
     copies: bool = False  # whether the copies of a value on all heaps are counted
     samples: int = 1
     length: int = 1  # in multiples of --seconds
+    job: str = ""  # handles each key once: fill, putAll, getAll, backup or restore
 
 
 DYNAMO_EMBEDDED = Peer("dynamo-embedded", "Dynamo", IN_MEMORY)
@@ -63,6 +64,15 @@ RECORD = Case("record", 0, "records", keys=1000, value_bytes=75)  # 100 characte
 COUNTER = Case("counter", 0, "counters", keys=1000, value_bytes=0)
 HOT = replace(COUNTER, name="hot", keys=1)
 HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
+
+FILL = Case("fill", 0, job="fill")
+PUT_ALL_COLD = Case("putAll-cold", 0, value_bytes=200, job="putAll")
+PUT_ALL = replace(PUT_ALL_COLD, name="putAll", samples=3)
+GET_ALL = replace(PUT_ALL_COLD, name="getAll", job="getAll")
+LOAD = replace(PUT_ALL_COLD, name="load", keys=200_000)
+BACKUP, RESTORE = (replace(LOAD, name=job, job=job) for job in ("backup", "restore"))
+# Each series gets fresh processes, and no warm-up. A job needs those before it, so they run with it.
+SERIES = [[FILL], [PUT_ALL_COLD, PUT_ALL, GET_ALL], [LOAD, BACKUP, RESTORE]]
 
 
 def put_and_get(value_bytes, keys, threads=32):
@@ -97,5 +107,7 @@ SUITES = {
         ([HOT, HOT_PACED], [DYNAMO]),
         ([LARGE_GET], [DYNAMO, HAZELCAST]),
         (COPIES, [DYNAMO]),
+        ([FILL, PUT_ALL_COLD, PUT_ALL, GET_ALL], [DYNAMO, HAZELCAST]),
+        ([BACKUP, RESTORE], [DYNAMO]),
     ],
 }

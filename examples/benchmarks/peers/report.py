@@ -51,8 +51,8 @@ class Results:
 
         return [self.cell(peer, case, lambda sample: show(sample[kind])) for kind in ("read", "write")]
 
-    def ratio(self, ours, our_case, theirs, their_case):
-        costs = [[sample["cpu_micros"] for sample in self.samples(*cell)] for cell in ((ours, our_case), (theirs, their_case))]
+    def ratio(self, ours, our_case, theirs, their_case, figure="cpu_micros"):
+        costs = [[sample[figure] for sample in self.samples(*cell)] for cell in ((ours, our_case), (theirs, their_case))]
         return f"{mean(costs[0]) / mean(costs[1]):.2f}" if all(costs) else "–"
 
 
@@ -117,7 +117,21 @@ def print_hot_counter(results):
            for title, case in (("32 threads", plan.HOT), ("2,000 a second", plan.HOT_PACED))])
 
 
+def print_jobs(results):
+    def seconds(peer, case):
+        return results.cell(peer, case, lambda sample: f"{sample['seconds']:.1f}")
+
+    def ratios(*cells):
+        return [results.ratio(*cells, figure) for figure in ("seconds", "cpu_micros")]
+
+    rows = [[case.name, seconds(DYNAMO, case), seconds(HAZELCAST, case), results.cpu(DYNAMO, case), results.cpu(HAZELCAST, case),
+             *ratios(DYNAMO, case, HAZELCAST, case)] for series in plan.SERIES for case in series]
+    rows.append(["restore ÷ backup", "", "", "", "", *ratios(DYNAMO, plan.RESTORE, DYNAMO, plan.BACKUP)])
+    table(["", "seconds: Dynamo", "Hazelcast", "CPU µs for each key: Dynamo", "Hazelcast", "ratio of the time", "of the CPU"], rows)
+
+
 def print_gaps(results):
+    print_jobs(results)
     print_hot_counter(results)
     print_large_values(results)
 

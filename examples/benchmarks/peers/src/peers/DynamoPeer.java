@@ -9,8 +9,13 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.backup.Backup;
+import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Counters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /** Dynamo over gRPC, with N = 3 and R = W = 2. System properties that begin with "dynamo." are settings of the nodes. */
@@ -19,6 +24,7 @@ final class DynamoPeer implements Peer {
 
     private Dynamo dynamo;
     private DynamoConfig clientConfig;
+    private Path backup;
 
     @Override
     public void join(Layout layout, int index) throws InterruptedException {
@@ -43,6 +49,7 @@ final class DynamoPeer implements Peer {
 
     @Override
     public void connect(Layout layout) {
+        backup = Path.of(layout.directory(0) + "-backup.gz");
         clientConfig = DynamoConfig.empty()
                 .with("client.seeds", String.join(",", layout.addresses()))
                 .with("client.timeout", TIMEOUT);
@@ -69,6 +76,21 @@ final class DynamoPeer implements Peer {
                 (key, value) -> store.put(key, Long.toString(value), Context.none()),
                 (key, listener) ->
                         store.watch(key, read -> read.value().map(Long::valueOf).ifPresent(listener::accept)));
+    }
+
+    @Override
+    public long bulk(String job, Map<String, byte[]> entries) throws IOException {
+        Store<byte[]> store = dynamo.store("values", Codec.bytes(), Reconciler.lastWriteWins());
+        return switch (job) {
+            case "putAll" -> store.putAll(entries.entrySet().stream()).stored();
+            case "getAll" ->
+                store.getAll(entries.keySet()).reads().values().stream()
+                        .filter(read -> read.value().isPresent())
+                        .count();
+            case "backup" -> Backup.of(dynamo).writeTo(backup).keys();
+            default ->
+                Restore.from(backup).store("values").as("restored").into(dynamo).keys().get(Restore.Effect.CREATED);
+        };
     }
 
     private static Table lastWriteWins(Dynamo dynamo, Option... readOptions) {

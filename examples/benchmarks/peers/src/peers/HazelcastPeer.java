@@ -78,6 +78,16 @@ final class HazelcastPeer implements Peer {
         }
     }
 
+    @Override
+    public long bulk(String job, Map<String, byte[]> entries) {
+        IMap<String, byte[]> map = hazelcast.getMap("values");
+        if (job.equals("getAll")) {
+            return map.getAll(entries.keySet()).size();
+        }
+        map.putAll(entries);
+        return entries.size();
+    }
+
     private Table values() {
         IMap<String, byte[]> map = hazelcast.getMap("values");
         return new Table(key -> map.get(key) != null, map::set);

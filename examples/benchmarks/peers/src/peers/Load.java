@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import site.ycsb.Utils;
 import site.ycsb.generator.ScrambledZipfianGenerator;
@@ -37,6 +39,11 @@ final class Load {
                 .mapToObj(i -> "user" + Utils.hash((long) valueBytes << 32 | i))
                 .toList();
         this.popularity = new ScrambledZipfianGenerator(keyCount);
+    }
+
+    /** Returns a value for every key. */
+    Map<String, byte[]> entries() {
+        return keys.stream().collect(Collectors.toMap(key -> key, key -> value()));
     }
 
     /** Creates every key. Large values go one at a time, as the JVMs are still cold. */

@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,7 +17,7 @@ import java.util.Map;
  *
  * <pre>
  * arguments: STORE NODES FIRST_PORT DIRECTORY (INDEX | client)
- * input:     fill TABLE KEYS BYTES
+ * input:     (fill | putAll | getAll | backup | restore) TABLE KEYS BYTES
  *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
  *            listen KEYS RATE MILLIS (PID_TO_KILL | 0)
  *            allocated
@@ -76,9 +77,18 @@ public final class Main {
         Load load = loads.computeIfAbsent(
                 String.join(" ", words[1], words[2], words[3]),
                 unused -> new Load(peer.table(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3])));
-        if (words[0].equals("fill")) {
-            load.fill();
-            return "{}";
+        if (List.of("fill", "putAll", "getAll", "backup", "restore").contains(words[0])) {
+            Map<String, byte[]> entries = words[0].equals("fill") ? null : load.entries();
+            long keys = Long.parseLong(words[2]);
+            long done = keys;
+            long start = System.nanoTime();
+            if (entries == null) {
+                load.fill();
+            } else {
+                done = peer.bulk(words[0], entries);
+            }
+            return "{\"operations\": %s, \"errors\": %s, \"misses\": 0, \"seconds\": %s}"
+                    .formatted(done, keys - done, (System.nanoTime() - start) / 1e9);
         }
         return load.run(
                         Double.parseDouble(words[4]),

@@ -1,5 +1,6 @@
 package peers;
 
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** A store under test. A process either joins its cluster or connects to it, once. */
@@ -12,6 +13,11 @@ interface Peer {
 
     /** Opens one of the tables that plan.py names. */
     Table table(String name);
+
+    /** Runs putAll, getAll, backup or restore on the table "values", and returns the number of keys that succeeded. */
+    default long bulk(String job, Map<String, byte[]> entries) throws Exception {
+        throw new UnsupportedOperationException(job);
+    }
 
     /** Opens the table of listeners.py. */
     default Numbers numbers() {
