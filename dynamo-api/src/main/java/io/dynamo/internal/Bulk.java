@@ -227,7 +227,7 @@ final class Bulk<V, I, R> {
         succeededNanos = runtime.nanoTime();
         window = Math.min(wasQuick ? windowMax : Math.max(WINDOW_MAX, window - 1), window + GROWTH);
         if (result instanceof TypedReadResult<?> found) {
-            found.read.values().forEach(sibling -> noteValue(sibling.value().length));
+            found.read.values().forEach(sibling -> noteValue(sibling.bytes().remaining()));
         }
     }
 

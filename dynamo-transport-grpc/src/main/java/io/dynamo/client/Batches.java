@@ -38,17 +38,20 @@ final class Batches {
     // Together below the size of the largest call that a stream takes.
     private static final int BATCH_BYTES = 192 << 10;
     private static final int ENTRY_BYTES_MAX = 16 << 10;
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long LINGER_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Result NOT_SENT =
             Result.newBuilder().setNotApplied(true).build();
 
     private final RemoteByteStore single;
     private final Connection connection;
     // Guarded by this.
-    private final Map<Route, Batch> unsent = new HashMap<>();
+    private final Map<Target, Batch> unsent = new HashMap<>();
+    // How long a batch waits to fill: a quarter of the last round trip. With a fixed time, a busy machine sends tiny
+    // batches.
+    private volatile long lingerNanos;
 
     /** What the keys of a batch share. {@code read} is null for puts. */
-    private record Route(Address node, @Nullable RequestOptions read, long timeoutNanos) {}
+    private record Target(Address node, @Nullable RequestOptions read, long timeoutNanos) {}
 
     private static final class Batch {
         final BulkRequest.Builder request = BulkRequest.newBuilder();
@@ -109,42 +112,47 @@ final class Batches {
                 .ring()
                 .nodesFor(single.store(), entry.getKey(), false)
                 .get(0);
-        return add(entry, new Route(node, isPut ? null : options, timeoutNanos / 2));
+        return add(entry, new Target(node, isPut ? null : options, timeoutNanos / 2));
     }
 
-    private synchronized CompletableFuture<Result> add(Entry entry, Route route) {
-        Batch batch = unsent.computeIfAbsent(route, same -> new Batch());
+    private synchronized CompletableFuture<Result> add(Entry entry, Target target) {
+        Batch batch = unsent.computeIfAbsent(target, same -> new Batch());
         CompletableFuture<Result> result = new CompletableFuture<>();
         batch.results.add(result);
         batch.request.addEntries(entry);
         batch.bytes += entry.getSerializedSize();
         if (batch.results.size() == CallProtocol.BULK_KEYS_MAX || batch.bytes >= BATCH_BYTES) {
-            send(route, batch);
+            send(target, batch);
         } else if (batch.results.size() == 1) {
-            var unused = connection.runtime().delay(LINGER_NANOS).thenRun(() -> send(route, batch));
+            var unused =
+                    connection.runtime().delay(LINGER_NANOS_MIN + lingerNanos).thenRun(() -> send(target, batch));
         }
         return result;
     }
 
-    private synchronized void send(Route route, Batch batch) {
-        if (!unsent.remove(route, batch)) {
+    private synchronized void send(Target target, Batch batch) {
+        if (!unsent.remove(target, batch)) {
             return;
         }
         BulkRequest.Builder request = batch.request;
         request.setCluster(connection.ring().cluster()).setStore(single.store()).setMode(single.mode());
-        if (route.read != null) {
-            request.setRead(OptionMapper.read(route.read));
+        if (target.read != null) {
+            request.setRead(OptionMapper.read(target.read));
         }
         // With an id, a failure says whether the batch may have arrived.
         WriteId id =
-                route.read == null ? ApiMapper.writeId(request.getEntries(0).getId()) : null;
-        Duration timeout = Duration.ofNanos(route.timeoutNanos);
+                target.read == null ? ApiMapper.writeId(request.getEntries(0).getId()) : null;
+        long sentNanos = System.nanoTime();
+        Duration timeout = Duration.ofNanos(target.timeoutNanos);
         var call = new FailoverCall.Operation<>(
                 "batch", CallProtocol.BULK, repeated -> request.build(), id, timeout, false);
         var unused = connection
-                .ask(call, List.of(route.node), false, BulkResponse::getRing)
+                .ask(call, List.of(target.node), false, BulkResponse::getRing)
                 .whenCompleteAsync(
-                        (response, failure) -> end(batch.results, response, failure),
+                        (response, failure) -> {
+                            lingerNanos = Math.min((System.nanoTime() - sentNanos) / 4, target.timeoutNanos / 16);
+                            end(batch.results, response, failure);
+                        },
                         connection.runtime().callbacks());
     }
 

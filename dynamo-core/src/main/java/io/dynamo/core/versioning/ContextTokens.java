@@ -7,8 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes contexts as tokens for clients and verifies them when they come back (Dynamo §4.1). A token is bound to its
@@ -26,6 +29,9 @@ public final class ContextTokens {
 
     private final SecretKeySpec secret;
     private final int maxBytes;
+
+    // Finding and keying a MAC costs more than using it.
+    private final AtomicReference<@Nullable Mac> idleMac = new AtomicReference<>();
 
     /**
      * @param maxBytes the longest token that is made or accepted
@@ -113,14 +119,21 @@ public final class ContextTokens {
     }
 
     private byte[] mac(String store, byte[] key, byte[] body) {
+        Mac mac = Objects.requireNonNullElseGet(idleMac.getAndSet(null), this::newMac);
+        mac.update(store.getBytes(StandardCharsets.UTF_8));
+        mac.update((byte) 0);
+        mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length));
+        mac.update(key);
+        byte[] signature = mac.doFinal(body);
+        idleMac.set(mac);
+        return Arrays.copyOf(signature, MAC_BYTES);
+    }
+
+    private Mac newMac() {
         try {
             Mac mac = Mac.getInstance(MAC_ALGORITHM);
             mac.init(secret);
-            mac.update(store.getBytes(StandardCharsets.UTF_8));
-            mac.update((byte) 0);
-            mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length));
-            mac.update(key);
-            return Arrays.copyOf(mac.doFinal(body), MAC_BYTES);
+            return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + MAC_ALGORITHM, e);
         }
