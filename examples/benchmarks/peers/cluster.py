@@ -13,6 +13,7 @@ import threading
 import time
 from dataclasses import replace
 from pathlib import Path
+from statistics import median
 
 HERE = Path(__file__).resolve().parent
 TARGET = HERE / "target"
@@ -76,7 +77,8 @@ class Cluster(contextlib.AbstractContextManager):
         self.peer = peer
         self.logs = TARGET / "work" / peer.name
         self.data = self.logs / "data"
-        self.command = [*java_command(peer, library), str(peer.nodes), str(next(FIRST_PORTS)), str(self.data)]
+        self.port = next(FIRST_PORTS)
+        self.command = [*java_command(peer, library), str(peer.nodes), str(self.port), str(self.data)]
         self.processes = []
         self.killed = None  # the index of a member
 
@@ -103,7 +105,7 @@ class Cluster(contextlib.AbstractContextManager):
 
     def warm_up(self, cases, seconds):
         """Runs all cases in turns. Every other round has few threads, which leaves the compilers a larger share of the cores."""
-        full = [replace(case, rate=0, pauses=False, threads=min(case.threads, 32)) for case in cases]
+        full = [replace(case, rate=0, pauses=False, command=False, threads=min(case.threads, 32)) for case in cases]
         light = [replace(case, threads=2) for case in full]
         for case in itertools.islice(itertools.cycle(full + light), seconds):
             self.run(case, 1)
@@ -112,6 +114,8 @@ class Cluster(contextlib.AbstractContextManager):
         """Returns the counts and latencies that Tally.java reports."""
         if case.job:
             return self._ask(case.job, case.table, self._keys(case), case.value_bytes)
+        if case.command:
+            return self._time_command()
         with self._pausing_a_member() if case.pauses else contextlib.nullcontext():
             return self._ask("run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate, int(seconds * 1000))
 
@@ -187,6 +191,30 @@ class Cluster(contextlib.AbstractContextManager):
         finally:
             done.set()
             thread.join()
+
+    def _time_command(self):
+        """Times `dynamo get` with and without its launcher, in turns. The launcher starts without an archive of classes."""
+        server = HERE.parents[2] / "extras/dynamo-server"
+        jar, launcher = ["java", "-jar", server / "target/dynamo.jar"], [server / "deploy/dynamo"]
+
+        env = {name: value for name, value in os.environ.items() if not name.startswith("DYNAMO_")}  # They would count as settings.
+
+        def seconds(program, words="get command key"):
+            start = time.monotonic()
+            if subprocess.run([*program, "--connect", f"127.0.0.1:{self.port}", *words.split()], stdout=subprocess.DEVNULL, env=env).returncode:
+                raise Failure(f"`dynamo {words}` has failed; is {server} packaged?")
+            return time.monotonic() - start
+
+        for cache in server.glob("target/cds-*"):
+            shutil.rmtree(cache)
+        seconds(jar, "put command key value")
+        first, deadline = seconds(launcher), time.monotonic() + 60
+        while not any(server.glob("target/cds-*/archive")):
+            if time.monotonic() > deadline:
+                raise Failure(f"the launcher has written no archive; see {server}/target/cds-*/log")
+            time.sleep(0.2)
+        plain, later = zip(*[(seconds(jar), seconds(launcher)) for _ in range(5)])
+        return {"operations": len(plain + later), "errors": 0, "misses": 0, "jar": median(plain), "first": first, "later": median(later)}
 
     def _keys(self, case):
         return min(case.keys, self.peer.keys_max)

@@ -34,6 +34,7 @@ class Case:
     rate: int = 0  # operations per second; 0 is as many as the threads can do
     pauses: bool = False  # whether one member is stopped for 100 ms again and again
     copies: bool = False  # whether the copies of a value on all heaps are counted
+    command: bool = False  # whether `dynamo get` runs in place of the load
     samples: int = 1
     length: int = 1  # in multiples of --seconds
     job: str = ""  # handles each key once: fill, putAll, getAll, backup or restore
@@ -58,6 +59,8 @@ C = Case("C", 1, samples=2)
 C_R1 = replace(C, name="C-r1", table="values/r1")
 PACED = Case("paced", 0.5, threads=128, rate=1000)
 PAUSES = replace(PACED, name="pauses", pauses=True)
+PAUSES_RECORDS = replace(PAUSES, name="pauses-records", table="records", keys=1000, value_bytes=75)
+COMMAND = Case("command", 1, keys=1000, command=True)
 RING = replace(PACED, name="ring", rate=500, samples=2, length=2)
 ANY = replace(RING, name="any", table="values/any")
 RECORD = Case("record", 0, "records", keys=1000, value_bytes=75)  # 100 characters of Base64
@@ -109,5 +112,7 @@ SUITES = {
         (COPIES, [DYNAMO]),
         ([FILL, PUT_ALL_COLD, PUT_ALL, GET_ALL], [DYNAMO, HAZELCAST]),
         ([BACKUP, RESTORE], [DYNAMO]),
+        ([PAUSES, PAUSES_RECORDS], [DYNAMO, HAZELCAST]),
+        ([COMMAND], [DYNAMO]),
     ],
 }

@@ -130,10 +130,23 @@ def print_jobs(results):
     table(["", "seconds: Dynamo", "Hazelcast", "CPU µs for each key: Dynamo", "Hazelcast", "ratio of the time", "of the CPU"], rows)
 
 
+def print_pauses(results):
+    titles = {plan.PAUSES: "values, last write wins: Dynamo's puts stay with the first owner", plan.PAUSES_RECORDS: "records: its updates move"}
+    table(["while a member pauses: p50 / p99 / p99.9, ms", "Dynamo: reads", "writes", "Hazelcast: reads", "writes"],
+          [[title, *results.latencies(DYNAMO, case), *results.latencies(HAZELCAST, case)] for case, title in titles.items()])
+
+
+def print_command(results):
+    table(["`dynamo get`, seconds", "`java -jar`", "the launcher, first run", "later runs"],
+          [["the whole command", *(results.cell(DYNAMO, plan.COMMAND, lambda sample: f"{sample[way]:.2f}") for way in ("jar", "first", "later"))]])
+
+
 def print_gaps(results):
     print_jobs(results)
     print_hot_counter(results)
     print_large_values(results)
+    print_pauses(results)
+    print_command(results)
 
 
 PRINTERS = {"goals": print_goals, "questions": print_questions, "gaps": print_gaps}

@@ -50,20 +50,7 @@ import picocli.CommandLine.Spec;
             "  dynamo put notes todo 'buy tea'",
             "  dynamo --connect db1:7101 get notes todo"
         },
-        subcommands = {
-            ServeCommand.class,
-            DashboardCommand.class,
-            PutCommand.class,
-            GetCommand.class,
-            WatchCommand.class,
-            DeleteCommand.class,
-            ScanCommand.class,
-            StatusCommand.class,
-            WaitReadyCommand.class,
-            BackupCommand.class,
-            RestoreCommand.class,
-            PlanCommand.class
-        })
+        addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DynamoCommand extends ChangeCommands {
 

@@ -16,11 +16,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
@@ -34,12 +36,26 @@ public final class Main {
     private static final int NOT_APPLIED = 4;
     private static final int OUTCOME_UNKNOWN = 5;
 
+    private static final List<Class<?>> COMMANDS = List.of(
+            ServeCommand.class,
+            DashboardCommand.class,
+            PutCommand.class,
+            GetCommand.class,
+            WatchCommand.class,
+            DeleteCommand.class,
+            ScanCommand.class,
+            StatusCommand.class,
+            WaitReadyCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
+            PlanCommand.class);
+
     private Main() {}
 
     /** Runs one command; {@code --help} lists them. */
     public static void main(String[] args) {
         // Not System.out, which would hide a full disk.
-        CommandLine dynamo = commandLine(System.in, new FileOutputStream(FileDescriptor.out));
+        CommandLine dynamo = commandLine(System.in, new FileOutputStream(FileDescriptor.out), args);
         try {
             System.exit(dynamo.execute(decoded(args)));
         } catch (IOException e) {
@@ -60,8 +76,8 @@ public final class Main {
     }
 
     /** Text is written as UTF-8 in every locale, as keys and records are. */
-    static CommandLine commandLine(InputStream input, OutputStream output) {
-        CommandLine dynamo = new CommandLine(new DynamoCommand(input, output))
+    static CommandLine commandLine(InputStream input, OutputStream output, String... args) {
+        CommandLine dynamo = withCommands(new CommandLine(new DynamoCommand(input, output)), args)
                 .setOut(new PrintWriter(output, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                 // A key may begin with @.
@@ -73,6 +89,22 @@ public final class Main {
                 .put(
                         UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
                         help -> help.commandList(new TreeMap<>(help.subcommands())));
+        return dynamo;
+    }
+
+    /** Adds the command that the arguments name, or else all. Reading the annotations of all would slow down every start. */
+    private static CommandLine withCommands(CommandLine dynamo, String[] args) {
+        String name = Stream.of(args)
+                .filter(word -> !word.matches("--connect|-D|.*[=:].*"))
+                .findFirst()
+                .orElse("");
+        for (Class<?> command : COMMANDS) {
+            if (command.getAnnotation(Command.class).name().equals(name)) {
+                return dynamo.addSubcommand(command);
+            }
+        }
+        COMMANDS.forEach(dynamo::addSubcommand);
+        dynamo.getCommandSpec().addMethodSubcommands();
         return dynamo;
     }
 

@@ -48,12 +48,12 @@ record CommandLineCluster(LocalCluster nodes, String seed) implements AutoClosea
 
     static Run dynamo(String line, byte[] input, ByteArrayOutputStream out) {
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine(new ByteArrayInputStream(input), out)
+        String[] args =
+                Stream.of(line.split(" ")).filter(word -> !word.isEmpty()).toArray(String[]::new);
+        int exitCode = Main.commandLine(new ByteArrayInputStream(input), out, args)
                 .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
                 .setErr(new PrintWriter(err))
-                .execute(Stream.of(line.split(" "))
-                        .filter(word -> !word.isEmpty())
-                        .toArray(String[]::new));
+                .execute(args);
         return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 

@@ -47,6 +47,8 @@ class CommandLineIT {
             value = {
                 "--help | --connect=HOST:PORT",
                 "--help | replace",
+                "--help get | replace",
+                "--connect a:1 get --help | --connect=HOST:PORT",
                 "--version | dynamo ",
                 "serve --help | --config=FILE",
                 "plan leave --help | Usage: dynamo plan leave",

@@ -31,6 +31,50 @@ class DeployScriptsTest {
                 .doesNotContain("-Xlog:gc", "-Xms", "jmxremote", "-javaagent");
     }
 
+    /** Runs a script beside a copy of the launcher. The stub of the JVM logs its arguments, and writes the files that they name. */
+    private void inCheckout(String script) throws IOException {
+        Files.writeString(directory.resolve("java"), """
+                #!/bin/sh
+                echo "$*" > started
+                for word; do
+                  case $word in
+                    -XX:DumpLoadedClassList=*) echo ${LOADS-client/RemoteByteStore} > "${word#*=}" ;;
+                    */partial) touch "${word#*=}" ;;
+                  esac
+                done
+                exit ${EXIT-0}
+                """);
+        new Shell(directory).run("launcher='" + Path.of("deploy", "dynamo").toAbsolutePath() + "'\n" + """
+                chmod +x java; PATH=$PWD:$PATH
+                mkdir 'a checkout'; cd 'a checkout'; mkdir -p deploy target/lib
+                touch target/dynamo.jar; cp "$launcher" deploy; ln -s deploy/dynamo .
+                """ + script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"touch -d tomorrow target/dynamo.jar", "touch -d tomorrow target/lib/a.jar", "echo >> ../java"})
+    void launcher_usesTheArchiveOfTheFirstGet_untilTheBuildOrTheJvmChanges(String change) throws IOException {
+        inCheckout("""
+                ./dynamo get s k
+                timeout 20 sh -c 'until [ -f target/cds-*/archive ]; do sleep 0.01; done'
+                ./dynamo status; grep 'SharedArchiveFile=.*/archive' started
+                ./dynamo serve; grep -v -e Shared -e Tiered started
+                %s
+                ./dynamo status; grep -v Shared started
+                """.formatted(change));
+    }
+
+    @Test
+    void launcher_afterAGetThatReadNothing_keepsItsExitCode_andArchivesNothing() throws IOException {
+        inCheckout("""
+                EXIT=4 ./dynamo get s k || code=$?
+                [ "$code" = 4 ]
+                LOADS=picocli ./dynamo get --help
+                [ ! -e target/cds-* ]
+                """);
+    }
+
     private String launch(String variable, String arguments) throws IOException {
         Files.writeString(
                 directory.resolve("java"), "#!/bin/sh\necho $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $* > started");
