@@ -143,12 +143,13 @@ class DynamoClientIT {
 
     @Test
     void writes_goStraightToANodeOfThePreferenceList() {
+        Store<String> last = client.store("last", Codec.utf8(), Reconciler.lastWriteWins());
         ManagedChannel channel = nodes.channel("e");
         try {
             AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
             for (int i = 0; i < 100; i++) {
                 String key = "straight-" + i;
-                WriteResult result = texts("straight").put(key, "v", Context.none());
+                WriteResult result = last.put(key, "v", Context.none());
                 String first = admin.locate(
                                 LocateRequest.newBuilder().setKey(key).build())
                         .getPreferenceList(0);
