@@ -59,7 +59,7 @@ C = Case("C", 1, samples=2)
 C_R1 = replace(C, name="C-r1", table="values/r1")
 PACED = Case("paced", 0.5, threads=128, rate=1000)
 PAUSES = replace(PACED, name="pauses", pauses=True)
-PAUSES_RECORDS = replace(PAUSES, name="pauses-records", table="records", keys=1000, value_bytes=75)
+PAUSES_RECORDS = replace(PAUSES, name="pauses-records", table="records", keys=1000, value_bytes=75, rate=500)  # An update is two requests.
 COMMAND = Case("command", 1, keys=1000, command=True)
 RING = replace(PACED, name="ring", rate=500, samples=2, length=2)
 ANY = replace(RING, name="any", table="values/any")
