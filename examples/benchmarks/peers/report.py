@@ -112,7 +112,7 @@ def print_large_values(results):
 
 def print_hot_counter(results):
     table(["adds to one counter", "per second", "failed", "CPU µs", "p50 / p99 / p99.9, ms"],
-          [[title, results.per_second(DYNAMO, case), results.cell(DYNAMO, case, lambda sample: str(sample["errors"])),
+          [[title, "" if case.rate else results.per_second(DYNAMO, case), results.cell(DYNAMO, case, lambda sample: str(sample["errors"])),
             results.cpu(DYNAMO, case), results.latencies(DYNAMO, case)[1]]
            for title, case in (("32 threads", plan.HOT), ("2,000 a second", plan.HOT_PACED))])
 

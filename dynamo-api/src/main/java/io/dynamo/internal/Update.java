@@ -338,7 +338,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         });
     }
 
-    /** Treats a shared value that is too large as a refusal, since the leader's own change may fit. */
+    /** Reports a shared write that is too large or forbidden as not applied. Each update's last try gets its own error. */
     @Override
     CompletableFuture<WriteResult> request(Write next, long leftNanos) {
         if (led == null) {
@@ -346,8 +346,9 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         }
         var sent = WriteWindow.begin(left -> super.request(next, left), leftNanos);
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
-            throw Failures.unwrap(thrown) instanceof IllegalArgumentException refusal
-                    ? new UnavailableException(this + ": " + refusal.getMessage())
+            Throwable failure = Failures.unwrap(thrown);
+            throw failure instanceof IllegalArgumentException || failure instanceof SecurityException
+                    ? new UnavailableException(this + ": " + failure.getMessage())
                     : Failures.unchecked(thrown);
         }));
     }

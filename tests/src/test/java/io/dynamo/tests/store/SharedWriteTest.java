@@ -18,9 +18,13 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
+import io.dynamo.internal.Stores;
 import io.dynamo.json.Counters;
+import io.dynamo.spi.ByteStore;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,6 +192,29 @@ class SharedWriteTest {
 
         assertThat(results()).containsExactly("a", IllegalArgumentException.class, "a", "a", "ab");
         assertThat(text.get("k").value()).contains("ab");
+    }
+
+    @Test
+    void forbiddenWrite_isNotRepeated_andEachUpdateLearnsWhy() {
+        var missing = new ByteStore.Siblings(List.of(), Context.none(), true, false, List.of(), null, 0, null);
+        List<ByteStore.Attempt> attempts = new ArrayList<>();
+        InvocationHandler readOnly = (proxy, method, arguments) -> switch (method.getName()) {
+            case "get" -> CompletableFuture.completedFuture(missing);
+            case "write" -> {
+                attempts.add(((ByteStore.Write) arguments[1]).attempt());
+                yield CompletableFuture.failedFuture(new SecurityException());
+            }
+            default -> TestCluster.SECOND.toNanos();
+        };
+        var bytes = (ByteStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, readOnly);
+        var node = cluster.core("a");
+        Store<String> store = new Stores(node.runtime(), node.limit(), () -> 1, (what, e) -> {}, (name, mode) -> bytes)
+                .open("notes", Codec.utf8(), Reconciler.siblings());
+        List.of("a", "b", "c").forEach(letter -> update(store, old -> Optional.of(letter)));
+
+        assertThat(results()).containsOnly(SecurityException.class);
+        assertThat(attempts).containsOnly(ByteStore.Attempt.FIRST);
     }
 
     @Test
