@@ -20,7 +20,7 @@ import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ByteStore.Write;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -297,7 +297,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
                 : read.values().size() == 1
                         && read.remains() == null
                         && options.expiry() == null
-                        && Arrays.equals(value, read.values().get(0).value());
+                        && ByteBuffer.wrap(value).equals(read.values().get(0).bytes());
         return isEqual && read.isConverged();
     }
 
