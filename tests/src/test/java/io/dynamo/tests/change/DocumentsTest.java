@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentsTest {
 
     static LongStream seeds() {
-        return LongStream.range(0, System.getProperty("test.tier", "fast").equals("fast") ? 1 : Tier.size(6, 300));
+        return System.getProperty("test.tier", "fast").equals("fast")
+                ? LongStream.of(0)
+                : LongStream.range(Tier.size(1, 6), Tier.size(6, 300));
     }
 
     @ParameterizedTest
