@@ -14,7 +14,7 @@ import org.HdrHistogram.Histogram;
 /** Writes keys in turn, and notes what their listeners get. Each value is the time at which its put began. */
 final class Listeners {
     private static final int THREADS = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(15);
 
     private final Numbers numbers;
     private final List<Key> keys;
@@ -71,7 +71,7 @@ final class Listeners {
                 index = index + THREADS < keys.size() ? index + THREADS : thread;
             }
         });
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + WAIT_MAX.toNanos();
         Peer.await(() -> keys.stream().noneMatch(this::isStale) || System.nanoTime() > deadline);
         return toJson();
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DetectorStateTest {
 
     private static final long MILLI = 1_000_000;
-    private static final DetectorLimits PATIENCE = new DetectorLimits(800 * MILLI, 30_000 * MILLI);
+    private static final DetectorLimits LIMITS = new DetectorLimits(800 * MILLI, 30_000 * MILLI);
 
     private final ResponseTracker responses = new ResponseTracker();
     private final List<String> told = new ArrayList<>();
@@ -23,7 +23,7 @@ class DetectorStateTest {
     private boolean isLinked = true;
     private boolean answersProbes;
     private int probes;
-    private DetectorState state = DetectorState.unknown(0).next(observations(), PATIENCE);
+    private DetectorState state = DetectorState.unknown(0).next(observations(), LIMITS);
 
     @Test
     void linkedMember_thatWasNeverAsked_isUp() {
@@ -124,7 +124,7 @@ class DetectorStateTest {
                         "SUSPECTED at 5400",
                         "PROBING at 9400",
                         "SUSPECTED at 10200");
-        assertThat(state.backoffNanos()).isEqualTo(PATIENCE.backoffMaxNanos());
+        assertThat(state.backoffNanos()).isEqualTo(LIMITS.backoffMaxNanos());
     }
 
     @Test
@@ -175,7 +175,7 @@ class DetectorStateTest {
     private void rounds(int count) {
         for (int i = 0; i < count; i++) {
             millis += 200;
-            DetectorState next = state.next(observations(), PATIENCE);
+            DetectorState next = state.next(observations(), LIMITS);
             if (next.state() != state.state()) {
                 told.add(next.state() + " at " + (millis - 10_000));
             }

@@ -188,7 +188,7 @@ final class Regions {
                                         ? "down"
                                         : cluster.core(id).health().problem()))
                         .toList();
-                throw new AssertionError("READY while clients wrote, waited in vain until " + what + ": " + problems);
+                throw new AssertionError("READY timed out under writes, waiting until " + what + ": " + problems);
             }
         }
         note(what);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Drives the system's Chromium or Chrome. */
 final class TestBrowser implements AutoCloseable {
 
-    private static final double PATIENCE_MILLIS = 40_000;
+    private static final double TIMEOUT_MILLIS = 40_000;
 
     private final Playwright playwright;
     private final Browser browser;
@@ -35,7 +35,7 @@ final class TestBrowser implements AutoCloseable {
     static TestBrowser launch() {
         Path chromium = require("chromium", "chromium-browser", "google-chrome");
         Path node = require("node");
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
         Playwright playwright = Playwright.create(new Playwright.CreateOptions()
                 .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1", "PLAYWRIGHT_NODEJS_PATH", node.toString())));
         BrowserType.LaunchOptions options = new BrowserType.LaunchOptions()
@@ -67,7 +67,7 @@ final class TestBrowser implements AutoCloseable {
                 .setViewportSize(width, height)
                 .setColorScheme(scheme)
                 .setReducedMotion(motion));
-        context.setDefaultTimeout(PATIENCE_MILLIS);
+        context.setDefaultTimeout(TIMEOUT_MILLIS);
         return context;
     }
 

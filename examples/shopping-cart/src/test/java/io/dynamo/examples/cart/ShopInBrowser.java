@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs the service with three nodes, and a browser whose errors it records. */
 abstract class ShopInBrowser {
 
-    private static final double PATIENCE_MILLIS = 30_000;
+    private static final double TIMEOUT_MILLIS = 30_000;
 
     static LocalNodes nodes;
     static CartServer server;
@@ -93,7 +93,7 @@ abstract class ShopInBrowser {
                 .setViewportSize(width, height)
                 .setColorScheme(scheme)
                 .setReducedMotion(com.microsoft.playwright.options.ReducedMotion.REDUCE));
-        context.setDefaultTimeout(PATIENCE_MILLIS);
+        context.setDefaultTimeout(TIMEOUT_MILLIS);
         return context;
     }
 
@@ -102,7 +102,7 @@ abstract class ShopInBrowser {
     }
 
     Page open(BrowserContext context, int port, String path) {
-        com.microsoft.playwright.assertions.PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+        com.microsoft.playwright.assertions.PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
         String origin = "http://127.0.0.1:" + port;
         Page page = context.newPage();
         page.onConsoleMessage(message -> {

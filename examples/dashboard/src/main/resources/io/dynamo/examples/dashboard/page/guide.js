@@ -24,7 +24,7 @@ import { h, hurry, isStill } from "./draw.js";
  */
 
 const $ = (/** @type {string} */ id) => /** @type {any} */ (document.getElementById(id));
-const PATIENCE = 60; // seconds, for partitions that move and nodes that find each other
+const WAIT_MAX = 60; // seconds, for partitions that move and nodes that find each other
 
 /** @param {any} ui what the page offers @param {Tour[]} tours */
 export function createGuide(ui, tours) {
@@ -39,7 +39,7 @@ export function createGuide(ui, tours) {
 
   /** Everything works, nothing else writes, N, R and W are those of the paper (N = 3 in each region), there are as many nodes as at first, and the story's key has no value. */
   async function prepare(tour) {
-    const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), PATIENCE);
+    const settled = () => ui.until(() => !cluster.members.change && cluster.members.phase === "stable" && !cluster.isAnyoneWrong(), WAIT_MAX);
     ui.via("");
     if (cluster.workload.running) await cluster.work(false, false);
     await cluster.heal();

@@ -3,7 +3,7 @@
 import { doublings, seconds, told } from "./gossip.js";
 import { and } from "./requests.js";
 
-const PATIENCE = 15; // seconds
+const WAIT_MAX = 15; // seconds
 
 /** The next value of R: a change that moves no data. */
 const nextR = ({ config }) => (config.r % config.n) + 1;
@@ -26,7 +26,7 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
     isRunning = true;
     try {
       await change();
-      await until(allKnow, PATIENCE);
+      await until(allKnow, WAIT_MAX);
       return told(cluster);
     } finally {
       isRunning = false;
