@@ -134,9 +134,11 @@ public interface Store<V> {
      * Writes many entries as fast as the cluster takes them, each as {@link #put(String, Object, Option...)} does. So
      * running it again creates no siblings. If two entries have the same key, the later one wins. It is not atomic.
      *
-     * <p>It keeps up to 128 writes in flight, and fewer when nodes are overloaded. A client keeps up to 1,024 small
-     * ones, and sends them in batches. A key that gets no quorum or no answer is tried once more. Overload fails a key
-     * only after ten seconds in which no key succeeded.
+     * <p>It keeps up to 128 writes in flight, and fewer when nodes are overloaded. After about 800 entries, a
+     * client keeps up to 1,024 small ones and sends them in batches, so one long call is cheaper than many short ones.
+     *
+     * <p>A key that gets no quorum or no answer is tried once more. Overload fails a key only after ten seconds in which
+     * no key succeeded.
      *
      * <p>If an entry is invalid or the stream throws, the call waits for the writes in flight and then throws. An
      * interrupt ends it at once with {@link UnavailableException}. Earlier entries may be stored.

@@ -45,7 +45,9 @@ final class Bulk<V, I, R> {
     private static final int WINDOW_FIRST = 32;
     // Leaves half of the write window to the application's other writes.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
-    private static final int WIDE_WINDOW_MAX = 1_024;
+    static final int WIDE_WINDOW_MAX = 1_024;
+// Fewer keys in flight are not worth the wait for a batch.
+private static final int BATCHED_MIN = 8;
     private static final int SMALL_VALUE_BYTES = 8_000;
     private static final double GROWTH = 1.0 / 8;
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -99,7 +101,8 @@ final class Bulk<V, I, R> {
         this.options = options.clone();
         long timeoutNanos = store.bytes.timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
         this.waitNanosMax = CallerTimeout.beyond(MAX_WAIT_NANOS + timeoutNanos);
-        this.quickNanos = timeoutNanos / 4;
+        // About the time after which a node takes a batch for slow, and admits less.
+this.quickNanos = timeoutNanos / 8;
         this.batched = store.batched();
         this.windowMax = batched != store ? WIDE_WINDOW_MAX : WINDOW_MAX;
         this.source = source;
@@ -172,7 +175,7 @@ final class Bulk<V, I, R> {
 
     /** Returns the store for the next operation. */
     TypedStore<V> store() {
-        return window > WINDOW_MAX ? batched : store;
+        return window > WINDOW_MAX && inFlight() >= BATCHED_MIN ? batched : store;
     }
 
     /** Keeps large values from filling a wide window, and with it the heap. */
@@ -210,10 +213,10 @@ final class Bulk<V, I, R> {
         var unused = CompletableFuture.completedFuture(attempt)
                 .thenCompose(one -> single.begin(one.key(), one.input(), one.options(), this))
                 .whenComplete((result, failure) -> {
-                    boolean wasQuick = runtime.nanoTime() - startNanos < quickNanos;
+                    boolean mayWiden = runtime.nanoTime() - startNanos < quickNanos && store.stores.limit.canSpare(0);
                     ended.add(
                             failure == null
-                                    ? () -> succeed(attempt, result, wasQuick)
+                                    ? () -> succeed(attempt, result, mayWiden)
                                     : () -> fail(attempt, Failures.unwrap(failure)));
                     if (running.decrementAndGet() <= wakeAtRunning) {
                         wake.complete(null);
@@ -221,11 +224,11 @@ final class Bulk<V, I, R> {
                 });
     }
 
-    private void succeed(Attempt<I> attempt, R result, boolean wasQuick) {
+    private void succeed(Attempt<I> attempt, R result, boolean mayWiden) {
         open.remove(attempt.key());
         succeeded.accept(attempt.key(), result);
         succeededNanos = runtime.nanoTime();
-        window = Math.min(wasQuick ? windowMax : Math.max(WINDOW_MAX, window - 1), window + GROWTH);
+        window = Math.min(mayWiden ? windowMax : Math.max(WINDOW_MAX, window - 1), window + GROWTH);
         if (result instanceof TypedReadResult<?> found) {
             found.read.values().forEach(sibling -> noteValue(sibling.bytes().remaining()));
         }

@@ -73,9 +73,9 @@ final class TypedStore<V> implements Store<V> {
         this.steps = Operation.IN_BATCH;
     }
 
-    /** Returns this store on {@link ByteStore#batched}, or itself if that makes no difference. */
+    /** Returns this store on {@link ByteStore#batched}, or itself if that gains nothing or crowds out others. */
     TypedStore<V> batched() {
-        ByteStore batched = bytes.batched();
+        ByteStore batched = stores.limit.canSpare(Bulk.WIDE_WINDOW_MAX) ? bytes.batched() : bytes;
         return batched == bytes ? this : new TypedStore<>(this, batched);
     }
 

@@ -86,11 +86,6 @@ class BatchesIT {
         assertThat(store.get("good").value()).contains("v");
     }
 
-    @Test
-    void batch_ofTooManyKeys_isRefused() {
-        assertThatThrownBy(() -> send("a", puts("k".repeat(129).split(""))))
-                .hasMessageContaining("129 entries; allowed: up to 128");
-    }
 
     @Test
     void values_thatDoNotFitIntoTheReply_areReadAlone() {

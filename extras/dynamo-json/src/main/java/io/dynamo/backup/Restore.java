@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
 public final class Restore {
     private static final int BATCH_KEYS = 128;
     private static final int BATCH_KEYS_WIDE = 1_024;
-    private static final long QUICK_BATCH_NANOS = 500_000_000;
+    private static final long QUICK_BATCH_NANOS = 250_000_000;
     private static final int BATCH_KEYS_SHARED = 2;
     private static final int BATCH_BYTES = 2 << 20;
     private static final int UNVERIFIED_BYTES = 4 << 20;
