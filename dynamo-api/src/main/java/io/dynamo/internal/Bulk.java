@@ -46,8 +46,8 @@ final class Bulk<V, I, R> {
     // Leaves half of the write window to the application's other writes.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
     static final int WIDE_WINDOW_MAX = 1_024;
-// Fewer keys in flight are not worth the wait for a batch.
-private static final int BATCHED_MIN = 8;
+    // Fewer keys in flight are not worth the wait for a batch.
+    private static final int BATCHED_MIN = 8;
     private static final int SMALL_VALUE_BYTES = 8_000;
     private static final double GROWTH = 1.0 / 8;
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -102,7 +102,7 @@ private static final int BATCHED_MIN = 8;
         long timeoutNanos = store.bytes.timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
         this.waitNanosMax = CallerTimeout.beyond(MAX_WAIT_NANOS + timeoutNanos);
         // About the time after which a node takes a batch for slow, and admits less.
-this.quickNanos = timeoutNanos / 8;
+        this.quickNanos = timeoutNanos / 8;
         this.batched = store.batched();
         this.windowMax = batched != store ? WIDE_WINDOW_MAX : WINDOW_MAX;
         this.source = source;

@@ -1,7 +1,6 @@
 package io.dynamo.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.api.BulkWriteResult;
@@ -85,7 +84,6 @@ class BatchesIT {
                 .containsExactly(false, true, true);
         assertThat(store.get("good").value()).contains("v");
     }
-
 
     @Test
     void values_thatDoNotFitIntoTheReply_areReadAlone() {

@@ -444,12 +444,14 @@ class FailoverCallIT {
     void putAll_ofOneKeyAgainAndAgain_waitsForNoBatch() {
         store().putAll(IntStream.range(0, 1_000).mapToObj(i -> Map.entry("k" + Math.min(i, 950), "v" + i)));
 
-        assertThat(nodes.stream().flatMap(node -> node.puts().stream())).anyMatch(put -> put.getValue().toStringUtf8().equals("v999"));
+        assertThat(nodes.stream().flatMap(node -> node.puts().stream()))
+                .anyMatch(put -> put.getValue().toStringUtf8().equals("v999"));
     }
 
     @Test
     void client_withALowLimitOfOperations_keepsBulkCallsNarrow() {
-        try (DynamoClient small = DynamoClient.connect(DynamoConfig.of(Map.of("client.seeds", "127.0.0.1:" + nodes.get(0).port(), "client.in-flight", "500")))) {
+        try (DynamoClient small = DynamoClient.connect(DynamoConfig.of(
+                Map.of("client.seeds", "127.0.0.1:" + nodes.get(0).port(), "client.in-flight", "500")))) {
             Store<String> store = small.store("s", Codec.utf8(), Reconciler.siblings());
 
             assertThat(Stores.batched(store)).isSameAs(store);

@@ -26,13 +26,13 @@ record BulkService(RemoteServices services) {
     private static final Result DONE = Result.newBuilder().setDone(true).build();
 
     void serve(BulkRequest request, StreamObserver<BulkResponse> answer) {
-int count = request.getEntriesCount();
-if (count > BULK_KEYS_MAX) {
-String problem = "a batch of " + count + " entries; allowed: up to " + BULK_KEYS_MAX;
-answer.onError(ErrorMapper.ofRead(new IllegalArgumentException(problem)));
-return;
-}
-services.admit(request, 0, answer, call -> {
+        int count = request.getEntriesCount();
+        if (count > BULK_KEYS_MAX) {
+            String problem = "a batch of " + count + " entries; allowed: up to " + BULK_KEYS_MAX;
+            answer.onError(ErrorMapper.ofRead(new IllegalArgumentException(problem)));
+            return;
+        }
+        services.admit(request, 0, answer, call -> {
             ByteStore store =
                     services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
             RequestOptions read =

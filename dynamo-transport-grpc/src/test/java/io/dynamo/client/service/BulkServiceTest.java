@@ -15,7 +15,8 @@ class BulkServiceTest {
     @Test
     void batch_ofTooManyKeys_isRefusedBeforeTheAdmission() {
         List<String> errors = new ArrayList<>();
-        var batch = BulkRequest.newBuilder().addAllEntries(Collections.nCopies(129, BulkRequest.Entry.getDefaultInstance()));
+        var batch = BulkRequest.newBuilder()
+                .addAllEntries(Collections.nCopies(129, BulkRequest.Entry.getDefaultInstance()));
 
         new BulkService(null).serve(batch.build(), new StreamObserver<>() {
             @Override
