@@ -87,11 +87,16 @@ function twoVersions(ui) {
     text: "This is Figure 3 of the paper.",
     lacks: needs(ui.cluster, 3),
     steps: [
-      step(() => "Write twice", async () => { await put(list("photo")); after = [nameOf(await put(list("photo", "title")))]; }, (_, write) =>
+      step(() => "Write twice", async () => {
+        await put(list("photo"));
+        const { version } = await put(list("photo", "title"));
+        after = version ? [version.name] : [];
+      }, (_, write) =>
         [follows(ui, write, "replaces"), "Its *vector clock* records what its writer had read. No clock on the wall was asked."], "panel"),
 
       step(() => "First person writes", () => put(list("photo", "title", "frame"), { after, via: at(1) }), (write) =>
-        [follows(ui, write, "continues from"), `It adds a frame, through ${write.coordinator}. The second person still looks at ${after}.`], "panel"),
+        [follows(ui, write, "continues from"),
+          `It adds a frame, through ${write.coordinator}.${after.length ? ` The second person still looks at ${after}.` : ""}`], "panel"),
 
       step(() => "Second person writes", () => put(list("photo", "title", "filter"), { after, via: at(2) }), (write) =>
         [`${follows(ui, write, "continues from")} as well`,
