@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.BoundingBox;
@@ -89,6 +90,25 @@ class RoughUsePageIT extends PageFixture {
             assertThat(page.locator("#said h2")).containsText("v1 is stored");
             page.click("#put");
             assertThat(page.locator("#said h2")).containsText("v2 is stored");
+        }
+    }
+
+    @Test
+    void owner_thatLeavesBeforeTheNewRingArrives_isNoLongerCompared() {
+        try (DashboardServer own = ownCluster();
+                BrowserContext context = window(1280, 800)) {
+            Page page = open(context, own);
+            page.click("#put");
+            assertThat(page.locator("#said h2")).containsText("v1 is stored");
+            page.click("#tab-trees");
+            Locator pairs = page.getByLabel("Which two to compare");
+            assertThat(pairs).containsText("E");
+
+            page.route("**/api/ring", unanswered -> {});
+            new ApiClient(own.port()).delete("/api/nodes/E");
+
+            assertThat(page.locator("#health")).hasText("All 4 nodes are up");
+            assertThat(pairs).not().containsText("E");
         }
     }
 

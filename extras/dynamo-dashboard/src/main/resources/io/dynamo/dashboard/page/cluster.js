@@ -258,7 +258,8 @@ export class Cluster {
 
   turnOf(key) { return this.places.get(key)?.turn ?? this.keys.get(key) ?? 0; }
   partitionOf(key) { return this.places.get(key)?.partition ?? 0; }
-  listOf(key) { return this.places.get(key)?.list ?? this.ids; }
+  /** The key's preference list, without the nodes that have left since it was read. */
+  listOf(key) { return this.places.get(key)?.list.filter((id) => this.nodes.has(id)) ?? this.ids; }
   primaries(key) { return this.listOf(key).slice(0, this.config.n); }
   versionsOf(key, dots) { return (this.versions.get(key) ?? []).filter(({ dot }) => dots.includes(dot)); }
   /** The versions that nothing has replaced, tombstones included. */

@@ -46,8 +46,7 @@ function doubtful(cluster, key, { n, r }) {
   const isBroken = cluster.faults.length || cluster.ids.some((id) => !cluster.isUp(id));
   if (isBroken && cluster.ids.length > n) return "Stand-ins can miss the last write.";
   const holdings = cluster.holdings(key);
-  // Until the key is placed again, its owners may include a node that is gone.
-  const owners = cluster.primaries(key).filter((id) => id in holdings && !cluster.isUnseen(id));
+  const owners = cluster.primaries(key).filter((id) => !cluster.isUnseen(id));
   const rare = cluster.heads(key).findLast((version) => owners.filter((id) => !holds(holdings[id], version)).length >= r);
   return rare ? `A read can miss ${rare.name}.` : "";
 }
