@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.admin.ClusterAdmin;
@@ -18,6 +19,7 @@ import io.dynamo.proto.MembershipMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -67,7 +69,9 @@ class ChangingMembersIT {
     }
 
     private static void underLoad(Processes cluster, BiConsumer<DynamoClient, CartLoad> changes) {
-        try (DynamoClient client = DynamoClient.connect(cluster.address("a"));
+        // The client waits as long as the nodes do.
+        DynamoConfig config = DynamoConfig.of(Map.of("client.seeds", cluster.address("a"), "client.timeout", "5s"));
+        try (DynamoClient client = DynamoClient.connect(config);
                 CartLoad adds = new CartLoad(cluster, "changes", Duration.ofMillis(50));
                 MixedLoad mixed = new MixedLoad(client)) {
             adds.through("a");
