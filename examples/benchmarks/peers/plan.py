@@ -1,7 +1,7 @@
 """What is measured: the peers, the cases, and which peer runs which case."""
 from dataclasses import dataclass, replace
 
-FULL_JVM = "-Xms1g -Xmx1g -XX:+UseG1GC"
+FULL_JVM = "-Xms1g -Xmx1g -XX:+UseG1GC -XX:+AlwaysPreTouch"  # Otherwise a store that allocates less pays longer for page faults.
 # Twelve optimizing compilers would keep two cores busy for minutes. So clusters that are compared by size all run without one.
 SMALL_JVM = "-Xms256m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 IN_MEMORY = f"{FULL_JVM} -Ddynamo.storage.memory.max-bytes=700MiB"
@@ -94,7 +94,7 @@ COPIES = [replace(case, name=f"copies-{verb}", copies=True) for verb, case in zi
 
 # Each suite lists cases and the peers that run them, in the order in which they run.
 SUITES = {
-    "goals": [
+    "basics": [
         ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
         ([C_R1], [DYNAMO]),
         ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),

@@ -62,7 +62,7 @@ def table(header, rows):
     print()
 
 
-def print_goals(results):
+def print_basics(results):
     def ratios(ours, theirs):
         return [results.ratio(ours, case, theirs, case) for case in (A, C)]
 
@@ -71,7 +71,7 @@ def print_goals(results):
            ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *ratios(DYNAMO, plan.CASSANDRA)]])
     table(["we read two copies, and they read one", "A", "C"], [[title, *ratios(ours, theirs)] for title, ours, theirs in STRONGER])
 
-    _, peers = plan.SUITES["goals"][0]
+    _, peers = plan.SUITES["basics"][0]
     rows = [[peer.name, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)] for peer in peers]
     rows.append(["dynamo, R = 1", "", results.cpu(DYNAMO, C_R1), "", results.per_second(DYNAMO, C_R1)])
     table(["", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"], rows)
@@ -149,4 +149,4 @@ def print_gaps(results):
     print_command(results)
 
 
-PRINTERS = {"goals": print_goals, "questions": print_questions, "gaps": print_gaps}
+PRINTERS = {"basics": print_basics, "questions": print_questions, "gaps": print_gaps}
