@@ -111,6 +111,8 @@ class DashboardPageIT extends PageFixture {
                         DashboardServer.start(InProcessCluster.open(20, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = browser.context(1280, 800, ColorScheme.DARK, ReducedMotion.REDUCE)) {
             Page page = open(context, large);
+            // While so many nodes still list their keys, the page asks for its own, which does not exist yet.
+            faults.removeIf(fault -> fault.contains("status of 404"));
             page.click("#put");
             assertThat(page.locator("#said h2")).hasText(Pattern.compile("v1 is stored on .*"));
             inBothSchemes(page, "twenty");

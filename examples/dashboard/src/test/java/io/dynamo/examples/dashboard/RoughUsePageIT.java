@@ -113,6 +113,33 @@ class RoughUsePageIT extends PageFixture {
     }
 
     @Test
+    void keyThatIsOpenedDuringAStep_getsNoWriteOfTheStory() {
+        try (BrowserContext context = window(1280, 800)) {
+            Page page = open(context);
+            List<Route> held = new ArrayList<>();
+            page.route("**/api/data/essay", route -> {
+                if (held.isEmpty() && route.request().method().equals("PUT")) {
+                    held.add(route);
+                } else {
+                    route.resume();
+                }
+            });
+            page.selectOption("#tour", "versions");
+            page.click("#next");
+            page.waitForCondition(() -> !held.isEmpty());
+            page.fill("#key", "mine");
+            page.press("#key", "Tab");
+            assertThat(page.locator(".flag text")).hasText("mine");
+            held.get(0).resume();
+
+            assertThat(page.locator("#next")).hasText("First person writes");
+            assertThat(new ApiClient(server.port()).get("/api/data/mine").status())
+                    .isEqualTo(404);
+            assertThat(page.locator("#caption h2")).hasText("v2 replaces v1");
+        }
+    }
+
+    @Test
     void join_whileANodeIsDown_saysWhomItWaitsFor() {
         try (DashboardServer own = ownCluster();
                 BrowserContext context = window(1280, 800)) {

@@ -45,6 +45,21 @@ class WholeClusterPageIT extends PageFixture {
     }
 
     @Test
+    void rumour_thatANodeKnowsBeforeItsEventArrives_stillNamesTheTeller() {
+        onPage(page -> assertThat(page.evaluate("""
+                async () => {
+                  const { createRumours } = await import("./rumour.js");
+                  const cluster = { ids: ["A", "B"], config: { n: 2, r: 1 }, members: { told: [] }, isUp: () => true, change() {} };
+                  const until = (isDone) => ["", "A"].some((by) => {
+                    cluster.members.told = [{ node: "A", by: "", at: 1 }, { node: "B", by, at: 2 }];
+                    return isDone();
+                  });
+                  const news = await createRumours({ cluster, until, ring: { disc() {}, whisper() {} }, say() {} }).start();
+                  return news.knows[1].by;
+                }""")).isEqualTo("A"));
+    }
+
+    @Test
     @Tag("deep")
     void whyARing_sixthNode_movesFiveSixthsOrOneSixth() {
         onPage(page -> {

@@ -68,11 +68,13 @@ export function createGuide(ui, tours) {
   }
 
   async function play(step) {
-    if (at.tour.key && at.tour.key !== ui.key) await ui.open(at.tour.key);
+    const showKey = () => at.tour.key && at.tour.key !== ui.key && ui.open(at.tour.key);
+    await showKey();
     if (at.tour.tab && step.subject === "panel") ui.tab(at.tour.tab);
     reveal(step.subject ?? "ring");
     await step.run();
     await ui.idle();
+    await showKey();
     await ui.refresh();
     return { title: step.title(), text: step.text() };
   }

@@ -21,7 +21,9 @@ export function createRumours({ cluster, ring, attempt, say, until }) {
       const fresh = cluster.members.told.filter(({ node, at }) => at > old && !knowing.has(node));
       for (const { node } of fresh) { knowing.add(node); ring.disc(node)?.classList.add("knows"); }
       ring.whisper(fresh.map(({ by, node }) => ({ from: by, to: node, isNews: true })));
-      return cluster.ids.every((id) => knowing.has(id) || !cluster.isUp(id));
+      // The dashboard may see that a node knows before it hears who told it. Only the first node has no teller.
+      const hasTellers = cluster.members.told.filter(({ by }) => !by).length <= 1;
+      return hasTellers && cluster.ids.every((id) => knowing.has(id) || !cluster.isUp(id));
     };
     isRunning = true;
     try {

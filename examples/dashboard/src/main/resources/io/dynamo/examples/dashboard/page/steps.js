@@ -13,11 +13,14 @@ export function createSteps(ui) {
   const { cluster } = ui;
   /** The answers to the requests of the current step. */
   let answers = [];
+  /** The key of the current step. The reader may open another one meanwhile, which the story must not write. */
+  let key = "";
 
   async function send(button, via, request) {
     await ui.idle();
     ui.via(via);
     await ui.point(button);
+    while (ui.key !== key) await ui.open(key);
     const answer = await request();
     ui.via("");
     answers.push(answer);
@@ -50,7 +53,7 @@ export function createSteps(ui) {
     kept: (write) => write?.messages?.filter(({ hint, lost }) => hint && !lost)
       .map(({ to, hint }) => ({ holder: to, target: and(hint.split(", ").filter((id) => !cluster.reaches(to, id))) })).find(({ target }) => target),
     /** Writes a value that replaces the named versions, or else all. */
-    put(value, { after = cluster.latest(ui.key).map(({ name }) => name), via = "" } = {}) {
+    put(value, { after = cluster.latest(key).map(({ name }) => name), via = "" } = {}) {
       return send("put", via, () => { ui.type(value, after); return ui.put(value); });
     },
     get: (via) => send("get", via, ui.get),
@@ -70,7 +73,7 @@ export function createSteps(ui) {
         const refusal = answers.find(({ ok }) => !ok);
         return refusal ? ["A request was refused", refusal.problem] : tell(...answers);
       };
-      return { button, subject, run() { answers = []; return run(); }, title: () => caption()[0], text: () => caption()[1] };
+      return { button, subject, run() { answers = []; key = ui.key; return run(); }, title: () => caption()[0], text: () => caption()[1] };
     },
   };
 }
