@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a write to a coordinator, as this node is not an owner of the key (Dynamo §4.5).
@@ -61,6 +62,8 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean mayBeMinted;
     // A send to an earlier coordinator was not answered: the current one must read before it mints.
     private boolean mayBeMintedElsewhere;
+    // Reports the success of an earlier coordinator, should the attempt of this node fail.
+    private @Nullable Runnable lateSuccess;
 
     ForwardRequest(
             Coordinator coordinator,
@@ -142,6 +145,8 @@ final class ForwardRequest extends CoordinatedRequest {
             if (failure == null) {
                 finish();
                 result.complete(done);
+            } else if (lateSuccess != null) {
+                lateSuccess.run();
             } else if (failure instanceof HintsFullException) {
                 hintsFull = String.valueOf(failure.getMessage());
                 next(hintsFull);
@@ -208,7 +213,12 @@ final class ForwardRequest extends CoordinatedRequest {
     protected void onResponse(Peer from, Message.Response response) {
         if (response instanceof CoordinatePutResponse late && late.dot().isPresent()) {
             // A success counts from every coordinator that was asked, however late it comes.
-            succeed(from, late);
+            if (isCoordinatedHere()) {
+                // But this node may be minting a repeat, which only its own receipt covers (ADR 0003).
+                lateSuccess = () -> succeed(from, late);
+            } else {
+                succeed(from, late);
+            }
             return;
         }
         if (place >= coordinators.length || from != coordinators[place]) {

@@ -30,6 +30,7 @@ class ForwardedWriteTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int SEEDS = 4;
+    private static final Shape ONE_OWNER = new Shape(2, 1, 1, 1, 1, true, 0);
 
     @ParameterizedTest
     @CsvSource({
@@ -90,6 +91,44 @@ class ForwardedWriteTest {
                 assertThat(read.value()).as("seed %d, owner %d", seed, place).contains("new");
             }
         }
+    }
+
+    /** The owner is out of reach when the value is replaced, so only the receipt can say that the repeat is replaced too. */
+    @Test
+    void lateSuccess_whileTheSenderRepeatsTheWrite_givesAReceiptThatReplacesTheRepeat() {
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_OWNER));
+        AsyncStore<String> sender = senderWithLateAnswer(cluster);
+
+        WriteResult old =
+                cluster.await(sender.put("k", "old", Context.none(), Option.timeout(Duration.ofSeconds(2))), SOON);
+        cluster.run(Duration.ofSeconds(2));
+        cluster.await(sender.put("k", "new", old.context()), SOON);
+
+        assertThat(cluster.await(sender.get("k"), SOON).siblings()).containsExactly("new");
+    }
+
+    @Test
+    void lateSuccess_countsIfTheSendersOwnAttemptFails() {
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(ONE_OWNER));
+        AsyncStore<String> sender = senderWithLateAnswer(cluster);
+        cluster.after(Duration.ofMillis(650), () -> cluster.ids().forEach(id -> cluster.fillDisk(id, true)));
+
+        cluster.await(sender.put("k", "old", Context.none(), Option.timeout(Duration.ofSeconds(2))), SOON);
+
+        cluster.heal();
+        cluster.run(SOON);
+        assertThat(cluster.await(sender.get("k"), SOON).siblings()).containsExactly("old");
+    }
+
+    /** The owner gets the next write, and nothing after it. Its answer comes 100 ms after the sender has taken over. */
+    private static AsyncStore<String> senderWithLateAnswer(VirtualCluster cluster) {
+        cluster.settle();
+        String owner =
+                FirstOwners.of(ONE_OWNER, VirtualCluster.SIBLINGS_STORE, "k").get(0);
+        String sender = owner.equals("a") ? "b" : "a";
+        cluster.clog(owner, sender, Duration.ofMillis(600));
+        cluster.after(Duration.ofMillis(100), () -> cluster.clog(sender, owner, Duration.ofSeconds(10)));
+        return store(cluster, sender, VirtualCluster.SIBLINGS_STORE);
     }
 
     private static AsyncStore<String> lastWriteWins(VirtualCluster cluster, String id) {
