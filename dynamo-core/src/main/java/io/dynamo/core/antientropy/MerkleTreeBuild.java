@@ -11,22 +11,22 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the Merkle trees of a partition from the digests on disk, in slices, while writes continue. The first pass
  * counts the records of each store, to choose the level of its tree. The second pass adds them.
  *
- * <p>If a record is staged when its digest is read, the engine may or may not show the new digest already. Such a
- * record is skipped and added when its commit has finished.
+ * <p>If a record is staged when the second pass reaches its place, the engine may show the old digest, the new one,
+ * or none. Such a record is skipped and added when its commit has finished.
  */
 final class MerkleTreeBuild {
 
     private final StorageEngine engine;
+    private final int partition;
     private final byte[] start;
     private final byte @Nullable [] end;
-    private final Predicate<StoredKey> isStaged;
+    private final Set<StoredKey> staged;
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, MerkleTree> trees = new TreeMap<>();
     // Skipped because they were staged; their commits may finish after the build.
@@ -39,9 +39,10 @@ final class MerkleTreeBuild {
     private boolean isDone;
     private boolean isOutgrown;
 
-    MerkleTreeBuild(StorageEngine engine, int partition, Predicate<StoredKey> isStaged) {
+    MerkleTreeBuild(StorageEngine engine, int partition, Set<StoredKey> staged) {
         this.engine = engine;
-        this.isStaged = isStaged;
+        this.partition = partition;
+        this.staged = staged;
         this.start = StoredKey.digestsOf(partition);
         this.end = StoredKey.endOfPartition(partition);
         this.next = start;
@@ -49,6 +50,22 @@ final class MerkleTreeBuild {
 
     /** Processes the next digests. */
     boolean slice(int entriesMax) {
+        byte[] from = next;
+        try {
+            return read(entriesMax);
+        } finally {
+            staged.stream()
+                    .filter(key -> key.partition() == partition && hasPassed(key))
+                    .filter(key -> Arrays.compareUnsigned(key.treeKey(), from) >= 0)
+                    .forEach(skipped::add);
+        }
+    }
+
+    private boolean hasPassed(StoredKey key) {
+        return isDone || isCounted && Arrays.compareUnsigned(key.treeKey(), next) < 0;
+    }
+
+    private boolean read(int entriesMax) {
         int looked = 0;
         try (StorageEngine.Scan scan = engine.scan(KeySpace.MERKLE, next, end)) {
             while (scan.hasNext()) {
@@ -75,16 +92,14 @@ final class MerkleTreeBuild {
         StoredKey key = StoredKey.ofTreeKey(treeKey);
         if (!isCounted) {
             counts.merge(key.store(), 1L, Long::sum);
-        } else if (isStaged.test(key)) {
-            skipped.add(key);
-        } else {
+        } else if (!staged.contains(key)) {
             tree(key.store()).change(key.treePosition(), Digest.NONE, StoredDigest.digest(digest));
         }
     }
 
     /** Applies a successful commit. Ignores keys that the build has not reached yet: it will read their new digests. */
     void change(StoredKey key, Digest before, Digest after) {
-        if (!isCounted || !isDone && Arrays.compareUnsigned(key.treeKey(), next) >= 0) {
+        if (!hasPassed(key)) {
             return;
         }
         boolean wasSkipped = !skipped.isEmpty() && skipped.remove(key);

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ public final class PartitionTrees implements CommitParticipant {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionTrees.class);
 
     private final StorageEngine engine;
-    private final Predicate<StoredKey> isStaged;
+    private final Set<StoredKey> staged;
     private final PerPartition<Partition> partitions = new PerPartition<>();
     private final MessageDigest sha = Digest.sha256();
 
@@ -50,11 +50,11 @@ public final class PartitionTrees implements CommitParticipant {
     /**
      * Creates the trees of a lane; each is built when it is needed.
      *
-     * @param isStaged true for records that are not in the engine yet
+     * @param staged a live view of the keys whose changes are not in the engine yet
      */
-    public PartitionTrees(StorageEngine engine, Predicate<StoredKey> isStaged) {
+    public PartitionTrees(StorageEngine engine, Set<StoredKey> staged) {
         this.engine = engine;
-        this.isStaged = isStaged;
+        this.staged = staged;
     }
 
     /** Adds the new digest of a record to the same batch. */
@@ -127,7 +127,7 @@ public final class PartitionTrees implements CommitParticipant {
             if (partition.ready != null && !partition.ready.isOutgrown()) {
                 return true;
             }
-            partition.build = new MerkleTreeBuild(engine, number, isStaged);
+            partition.build = new MerkleTreeBuild(engine, number, staged);
         }
         if (!partition.build.slice(entriesMax)) {
             return false;
@@ -193,7 +193,7 @@ public final class PartitionTrees implements CommitParticipant {
      * @throws StorageException if the digest cannot be read
      */
     public void repair(StoredKey key, VersionSet durable) {
-        if (isStaged.test(key)) {
+        if (staged.contains(key)) {
             return;
         }
         byte[] found = engine.get(KeySpace.MERKLE, key.treeKey());

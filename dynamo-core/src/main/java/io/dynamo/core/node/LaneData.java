@@ -25,7 +25,7 @@ public record LaneData(
     /** Registers the commit participants with a lane's replica. */
     public static LaneData of(NodeServices node, Replica replica, HintQuota hints, PurgePolicy policy) {
         PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
-        PartitionTrees trees = new PartitionTrees(node.engine(), replica::isStaged);
+        PartitionTrees trees = new PartitionTrees(node.engine(), replica.stagedKeys());
         Tombstones tombstones = new Tombstones(replica, node, policy);
         ExpiringValues expiring = new ExpiringValues(replica, node.engine(), policy);
         replica.join(tombstones, handoffs, tombstones, expiring, trees);

@@ -492,7 +492,7 @@ public final class Replica {
         return staged.get(key) != null;
     }
 
-    /** Returns the keys of all records that are changed and not yet in the engine. */
+    /** Returns a live view of the keys of all records that are changed and not yet in the engine. */
     public Set<StoredKey> stagedKeys() {
         return staged.keys();
     }

@@ -23,9 +23,11 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Merkle trees match the committed records, even if records change while the trees are built (traps T10). */
@@ -36,8 +38,8 @@ class PartitionTreesTest {
     private final StorageEngine engine = new MemoryStorageProvider()
             .configure(new PluginConfig("storage.memory", Map.of()))
             .open();
-    private final TreeSet<String> staged = new TreeSet<>();
-    private final PartitionTrees trees = new PartitionTrees(engine, key -> staged.contains(key.toString()));
+    private final Set<StoredKey> staged = new LinkedHashSet<>();
+    private final PartitionTrees trees = new PartitionTrees(engine, staged);
 
     private static StoredKey key(int number) {
         // Every third is in another store of the same partition.
@@ -54,7 +56,7 @@ class PartitionTreesTest {
     private CommitBatch staged(int number, StoredRecord before, StoredRecord after) {
         CommitBatch batch = new CommitBatch();
         trees.staged(key(number), before, after, true, batch);
-        staged.add(key(number).toString());
+        staged.add(key(number));
         return batch;
     }
 
@@ -66,7 +68,7 @@ class PartitionTreesTest {
     }
 
     private void end(CommitBatch batch, int number) {
-        staged.remove(key(number).toString());
+        staged.remove(key(number));
         batch.notifyFollowers();
     }
 
@@ -204,6 +206,43 @@ class PartitionTreesTest {
         build(ALL);
         apply(later);
         end(later, 1);
+        isAsOnDisk();
+    }
+
+    @Test
+    void commitThatFollowsAFailedFirstWrite_addsTheRecord() {
+        CommitBatch lost = staged(1, StoredRecord.NONE, write(1));
+        CommitBatch later = staged(1, write(1), write(2));
+        lost.end(new StorageException("the disk is full", null));
+        lost.notifyFollowers();
+
+        build(ALL);
+        apply(later);
+        end(later, 1);
+
+        isAsOnDisk();
+    }
+
+    /** The engine shows a purge before the lane hears of its commit. Covers each key, and all slices between the two. */
+    @Test
+    void purgeDuringABuild_isCountedOnce() {
+        for (int purged = 0; purged < 4; purged++) {
+            for (int shown = 0; shown < 10; shown++) {
+                for (int slices = 0; slices < 10; slices++) {
+                    new PartitionTreesTest().buildWhilePurging(purged, shown, slices);
+                }
+            }
+        }
+    }
+
+    private void buildWhilePurging(int purged, int slicesBefore, int slicesBetween) {
+        IntStream.range(0, 4).forEach(number -> put(number, StoredRecord.NONE, write(1)));
+        IntStream.range(0, slicesBefore).forEach(slice -> trees.build(0, 1));
+        CommitBatch purge = staged(purged, write(1), StoredRecord.NONE);
+        apply(purge);
+        IntStream.range(0, slicesBetween).forEach(slice -> trees.build(0, 1));
+        end(purge, purged);
+        build(1);
         isAsOnDisk();
     }
 
