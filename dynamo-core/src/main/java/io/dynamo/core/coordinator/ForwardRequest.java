@@ -51,6 +51,7 @@ final class ForwardRequest extends CoordinatedRequest {
     private final long retryNanos;
     private int place = -1;
     private int sendsToThis;
+    private long lastIncarnationId;
     private boolean isEnded;
     // The coordinator knows another state of the cluster, and is asked again soon.
     private boolean hasOtherState;
@@ -164,6 +165,10 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean send() {
         Peer peer = coordinators[place];
         boolean isLinked = peer.isLinked();
+        // A coordinator that has restarted counts as another one: it may have lost a version that its replicas have.
+        long incarnationId = peer.incarnationId();
+        mayBeMintedElsewhere |= mayBeMinted && incarnationId != lastIncarnationId;
+        lastIncarnationId = incarnationId;
         boolean sent = send(
                 peer,
                 new CoordinatePutRequest(

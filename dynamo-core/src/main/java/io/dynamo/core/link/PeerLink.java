@@ -368,6 +368,7 @@ public final class PeerLink implements Peer {
         return noConnection.isEmpty() ? problem : noConnection;
     }
 
+    @Override
     public long incarnationId() {
         return incarnation().id();
     }

@@ -37,6 +37,11 @@ public interface Peer {
      */
     boolean isLinked();
 
+    /** Returns the id of the peer's linked incarnation, which changes when it restarts; 0 without a link. */
+    default long incarnationId() {
+        return 0;
+    }
+
     /**
      * Sends a request to the peer.
      *

@@ -10,6 +10,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteResult;
+import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.SimulationProfile.Shape;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -118,6 +119,41 @@ class ForwardedWriteTest {
         cluster.heal();
         cluster.run(SOON);
         assertThat(cluster.await(sender.get("k"), SOON).siblings()).containsExactly("old");
+    }
+
+    @Test
+    void coordinatorThatRestartsWithoutTheWrite_doesNotMintItAgain() {
+        Shape shape = new Shape(4, 3, 2, 2, 1, true, 0);
+        VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm().with(shape));
+        cluster.settle();
+        List<String> others = new ArrayList<>(cluster.ids());
+        others.removeAll(FirstOwners.of(shape, VirtualCluster.SIBLINGS_STORE, "k"));
+        AsyncStore<String> sender = store(cluster, others.get(0), VirtualCluster.SIBLINGS_STORE);
+        List<String> writers = new ArrayList<>();
+        cluster.tapDisks((id, batch) -> {
+            if (batch.changes().stream().anyMatch(change -> change.space() == KeySpace.RECORDS)) {
+                if (writers.isEmpty()) {
+                    cluster.fillDisk(id, true);
+                    cluster.cut(id, others.get(0));
+                }
+                writers.add(id);
+            }
+        });
+
+        // The other owners get the write, but neither the coordinator's disk nor the sender learns of it.
+        var old = sender.put("k", "old", Context.none(), Option.timeout(SOON));
+        cluster.run(Duration.ofMillis(100));
+        String coordinator = writers.get(0);
+        cluster.crash(coordinator);
+        cluster.fillDisk(coordinator, false);
+        cluster.repairLinks();
+        AsyncStore<String> owner = store(cluster, writers.get(1), VirtualCluster.SIBLINGS_STORE);
+        ReadResult<String> read = cluster.await(owner.get("k"), SOON);
+        cluster.await(owner.put("k", "new", read.context()), SOON);
+        cluster.restart(coordinator);
+        cluster.await(old, SOON);
+
+        assertThat(cluster.await(owner.get("k", Option.r(3)), SOON).siblings()).containsExactly("new");
     }
 
     /** The owner gets the next write, and nothing after it. Its answer comes 100 ms after the sender has taken over. */
