@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class StaleDiskDetector {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeServices services;
     private final Lanes lanes;
@@ -124,21 +126,30 @@ public final class StaleDiskDetector {
             member.compared(handshake.incarnationId());
             return null;
         }
-        // A new directory has no purge history, and nothing to delete. An old copy may have been reported before.
-        boolean isNews = !recovery.isAfterLoss();
-        if (recovery.markRolledBackAndPause(partitions.get()) && !isRemoving) {
+        if (!isRemoving) {
             isRemoving = true;
-            if (isNews) {
-                LOG.warn(
-                        "node {}: data directory is older than the cluster's purge history ({} partitions, reported by"
-                                + " {}): deleting records that may have been purged",
-                        services.id(),
-                        missing.size(),
-                        member);
-            }
-            lanes.removeStaleData(missing, () -> services.control().execute(this::removed));
+            remove(missing, member);
         }
         return "node " + services.id() + " first takes over the cluster's purge history";
+    }
+
+    /** Deletes stale data once the rollback is on disk. Only its end resumes recovery, so it waits for no heartbeat. */
+    private void remove(List<PurgeProgress> missing, PeerLink member) {
+        // A new directory has no purge history, and nothing to delete. An old copy may have been reported before.
+        boolean isNews = !recovery.isAfterLoss();
+        if (!recovery.markRolledBackAndPause(partitions.get())) {
+            services.control().schedule(RETRY_NANOS, () -> remove(missing, member));
+            return;
+        }
+        if (isNews) {
+            LOG.warn(
+                    "node {}: data directory is older than the cluster's purge history ({} partitions, reported by"
+                            + " {}): deleting records that may have been purged",
+                    services.id(),
+                    missing.size(),
+                    member);
+        }
+        lanes.removeStaleData(missing, () -> services.control().execute(this::removed));
     }
 
     private void removed() {

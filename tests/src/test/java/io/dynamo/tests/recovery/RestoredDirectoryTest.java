@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
+import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import java.nio.charset.StandardCharsets;
@@ -73,6 +75,29 @@ class RestoredDirectoryTest {
             cluster.network.heal();
             catchUp(cluster, "a");
             assertThat(alone(cluster, "a", "k")).containsExactly("one");
+        }
+    }
+
+    /** The node answers a later purge round before it hears again from the member that reported a missing one. */
+    @Test
+    void recovery_resumes_evenIfOnlyOneHeartbeatShowsAMissingPurge() {
+        try (TestCluster cluster = TestCluster.of(3, FEW)) {
+            WriteBatch purged = new WriteBatch();
+            PurgeProgress.voted(0, 1, 0, purged);
+            PurgeProgress.ordered(0, 1, purged);
+            cluster.engine("b").prepare(purged);
+            cluster.engine("c").prepare(purged);
+            TestEngine slow = cluster.engine("a");
+            slow.holdsWrites = true;
+            restartOn(cluster, "b", cluster.engine("b"));
+            cluster.time.run(TestCluster.SECOND);
+            assertThat(recoveryProgress(cluster, "a")).isPresent();
+
+            slow.prepare(purged);
+            slow.holdsWrites = false;
+            slow.releaseWrites();
+
+            catchUp(cluster, "a");
         }
     }
 
