@@ -287,7 +287,7 @@ final class ConvergencePhase {
                 values.add(TestValues.numberIn(key, new String(value, StandardCharsets.UTF_8)));
             }
         }
-        int most = checker.siblingsMax(key, plan.profile().bounds().siblingsMax());
+        int most = checker.siblingsMax(key, plan.profile().bounds().siblingsMax()) + checker.forks(values);
         if (values.size() > most) {
             checker.violated("I11 " + key + ": " + values.size() + " siblings; allowed: at most " + most);
         }

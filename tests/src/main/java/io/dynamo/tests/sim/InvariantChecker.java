@@ -31,9 +31,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -172,9 +174,26 @@ final class InvariantChecker {
 
     /**
      * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
-     * store any key, as a fallback.
+     * store any key, as a fallback. Without storage a node must forward its writes, so the links of a coordinator count too.
      */
     int reachable(String node) {
+        if (isLive(node)) {
+            return linked(node);
+        }
+        int ofBestCoordinator = cluster.ids().stream()
+                .filter(this::isLive)
+                .mapToInt(this::linked)
+                .max()
+                .orElse(0);
+        return Math.min(linked(node), ofBestCoordinator);
+    }
+
+    private boolean isLive(String node) {
+        NodeCore core = cluster.core(node);
+        return core != null && core.health().live();
+    }
+
+    private int linked(String node) {
         NodeCore core = cluster.core(node);
         if (core == null) {
             return 0;
@@ -215,6 +234,21 @@ final class InvariantChecker {
         // Each change of owners brings new coordinators.
         int changes = (int) cluster.members().latest().number();
         return ofEach * (shape.n() + hints.lives(key) + wipes + changes * shape.n());
+    }
+
+    /**
+     * Returns how many siblings may exceed the limit because they share a predecessor: each node may replace the same
+     * version, and none sees that the record grows.
+     */
+    int forks(List<Integer> siblings) {
+        Set<Integer> past = new TreeSet<>();
+        int count = 0;
+        for (int sibling : siblings) {
+            Set<Integer> own = history.pastOf(sibling);
+            count += Collections.disjoint(past, own) ? 0 : 1;
+            past.addAll(own);
+        }
+        return Math.min(count, shape.nodes() - 1);
     }
 
     /** Adds the final state of a key, which all its replicas have. */

@@ -15,9 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,7 +36,7 @@ final class PruningChecker {
     private final Consumer<String> violated;
     private final Map<String, List<Pruning>> prunings = new TreeMap<>();
     // Records, by node and key, whose removal may still be on its way to a slow disk.
-    private final Set<String> removed = new TreeSet<>();
+    private final Map<String, VersionSet> removed = new TreeMap<>();
 
     /** The entries that a node pruned from a key. */
     private record Pruning(String node, long atNanos, CausalContext entries) {}
@@ -54,18 +53,19 @@ final class PruningChecker {
         Map<byte[], VersionSet> latest = new TreeMap<>(Arrays::compareUnsigned);
         for (WriteBatch.Change change : batch.changes()) {
             if (change.space() == KeySpace.RECORDS) {
-                VersionSet before = latest.get(change.key());
-                if (before == null) {
-                    before = set(cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key()));
-                }
+                VersionSet shown = set(cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key()));
+                VersionSet before = latest.getOrDefault(change.key(), shown);
                 VersionSet after = set(change.value());
-                latest.put(change.key(), after);
                 CausalContext pruned =
                         before.context().only(actor -> after.context().highest(actor) == 0);
                 String place = node + '/' + StoredKey.parse(change.key());
-                boolean isNew = removed.remove(place);
+                boolean isNew = Objects.equals(before, removed.get(place));
+                if (!Objects.equals(shown, removed.get(place)) || after.equals(shown)) {
+                    removed.remove(place);
+                }
+                latest.put(change.key(), after);
                 if (after.isEmpty()) {
-                    removed.add(place);
+                    removed.put(place, shown);
                 } else if (!isNew && !pruned.isEmpty() && !cluster.isOnOlderDisk(node)) {
                     check(node, StoredKey.parse(change.key()), pruned);
                 }

@@ -123,6 +123,11 @@ final class PurgeChecker {
         byte[] shown = machine.wipes == 0 ? null : machine.disk.shown(space, key.bytes());
         List<Version> before = shown == null ? List.of() : setIn(space, shown).versions();
         for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
+            if (set.context().equals(purge.context())
+                    && !DotLedger.visible(key.store(), set).hasValue()) {
+                // An owner that missed the purge may send the tombstone again, with the values that lost to it.
+                continue;
+            }
             for (Version version : set.versions()) {
                 if (!version.isTombstone() && purge.context().contains(version.dot()) && !before.contains(version)) {
                     violated.accept("I5 " + key + ": " + version + " was purged by " + purge.node() + ", and " + node

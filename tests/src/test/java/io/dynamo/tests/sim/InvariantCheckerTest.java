@@ -2,8 +2,11 @@ package io.dynamo.tests.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.Reconciler;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -19,6 +22,7 @@ import io.dynamo.tests.check.WriteEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -101,6 +105,40 @@ class InvariantCheckerTest {
                 .singleElement()
                 .asString()
                 .startsWith("WRITEABLE " + KEY + ": write #0 was refused by a");
+    }
+
+    @Test
+    void nodeWhoseStorageFailed_reachesNoMoreThanItsBestCoordinator() {
+        SimulationProfile four = SimulationProfile.calm().with(new SimulationProfile.Shape(4, 4, 2, 3, 1, true, 0));
+        VirtualCluster cluster = new VirtualCluster(1, four);
+        InvariantChecker checker = new InvariantChecker(cluster, four);
+        cluster.settle();
+        cluster.fillDisk("a", true);
+        var unused = Objects.requireNonNull(cluster.node("a"))
+                .store(Plan.SIBLINGS, Codec.utf8(), Reconciler.<String>siblings())
+                .async()
+                .put("k", "v", Context.none());
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(checker.reachable("a")).isEqualTo(3);
+
+        List<String> others = List.of("b", "c", "d");
+        others.forEach(from -> others.forEach(to -> cluster.cut(from, to)));
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(checker.reachable("a")).as("the coordinator, and a itself").isEqualTo(2);
+    }
+
+    @Test
+    void siblingsThatReplacedTheSameVersion_mayExceedTheLimitByOneForEachOtherNode() {
+        checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
+        for (int number = 1; number <= 4; number++) {
+            checker.history.begin(KEY, false, "client", 0, new TreeSet<>(List.of(0)));
+        }
+        checker.history.begin(KEY, false, "client", 0, new TreeSet<>());
+
+        assertThat(checker.forks(List.of(1, 5))).isZero();
+        assertThat(checker.forks(List.of(1, 2, 5))).isEqualTo(1);
+        assertThat(checker.forks(List.of(1, 2, 3, 4))).isEqualTo(2);
     }
 
     @Test

@@ -54,8 +54,12 @@ class PruningCheckerTest {
     }
 
     private void write(String id, VersionSet set) {
+        write(id, batch(set));
+    }
+
+    private static WriteBatch batch(VersionSet set) {
         ByteBuffer record = ByteBuffer.allocate(6 + set.encoded().length).put(6, set.encoded());
-        write(id, new WriteBatch().put(KeySpace.RECORDS, KEY.bytes(), record.array()));
+        return new WriteBatch().put(KeySpace.RECORDS, KEY.bytes(), record.array());
     }
 
     private void write(String id, WriteBatch batch) {
@@ -94,6 +98,7 @@ class PruningCheckerTest {
     void recordRewrittenDuringItsPurge_countsAsNew() {
         owners.forEach(id -> write(id, set(BOTH, OLD)));
         cluster.machine(owners.get(0)).disk.accept(new WriteBatch().delete(KeySpace.RECORDS, KEY.bytes()), 0);
+        cluster.machine(owners.get(0)).disk.accept(batch(set(CausalContext.EMPTY, NEW)), 0);
         forget(owners.get(0));
         assertThat(found()).noneMatch(one -> one.contains(" prunes "));
         assertThat(checker.pruned()).isZero();
