@@ -19,6 +19,7 @@ final class RetryBugs {
                     .failsTest("WriteIdTest", "forwardedPut_answerLost_isRepeatedAndMintedOnce"),
             PlantedBug.named("a second coordinator is not warned of the first")
                     .in("ForwardRequest", "mayBeMintedElsewhere |= mayBeMinted;", "")
+                    .in("ForwardRequest", "incarnationId != lastIncarnationId", "false")
                     .breaks("I3")
                     .inProfile("swarm")
                     .failsTest("WriteIdTest", "forwardedPut_firstCoordinatorSilent_replacedValueStaysReplaced"),
