@@ -56,6 +56,8 @@ final class PartitionRecovery {
     private int restarts;
     // Partitions for which another owner still had its data.
     private final SortedSet<Integer> kept = new TreeSet<>();
+    // Partitions that are compared a second time, because all other owners were recovering too.
+    private final SortedSet<Integer> doubted = new TreeSet<>();
     private final List<Integer> lost = new ArrayList<>();
     private final Deque<Integer> round = new ArrayDeque<>();
     private int running;
@@ -104,6 +106,7 @@ final class PartitionRecovery {
         openByOwner.clear();
         unconfirmed.clear();
         uncopied.clear();
+        doubted.clear();
         hasWarned = false;
         for (int partition : partitions) {
             if (recovery.isIncomplete(partition)) {
@@ -312,13 +315,20 @@ final class PartitionRecovery {
         List<Compared> all = done.computeIfAbsent(partition, ignored -> new ArrayList<>());
         all.stream().filter(Compared::isLost).forEach(lost -> await(partition, lost.peer()));
         all.removeIf(Compared::isLost);
+        boolean seemsLost = !kept.contains(partition) && recovery.isAfterLoss();
+        if (others(partition).isEmpty() && seemsLost && doubted.add(partition)) {
+            // The owner that was asked first may have copied the data since, from one that then lost it.
+            all.forEach(compared -> await(partition, compared.peer()));
+            all.clear();
+        }
         if (others(partition).isEmpty()) {
             open.remove(partition);
             unconfirmed.remove(partition);
             uncopied.remove(partition);
             done.remove(partition);
+            kept.remove(partition);
             // An old disk may list a partition that has moved since. It was compared with nobody, and is not lost.
-            if (!kept.remove(partition) && recovery.isAfterLoss() && scheduler.isOwner(partition)) {
+            if (seemsLost && scheduler.isOwner(partition)) {
                 lost.add(partition);
             }
             recovery.recovered(partition);

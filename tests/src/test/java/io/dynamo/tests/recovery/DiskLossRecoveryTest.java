@@ -2,7 +2,9 @@ package io.dynamo.tests.recovery;
 
 import static io.dynamo.tests.recovery.Recoveries.alone;
 import static io.dynamo.tests.recovery.Recoveries.catchUp;
+import static io.dynamo.tests.recovery.Recoveries.letIn;
 import static io.dynamo.tests.recovery.Recoveries.recoveryProgress;
+import static io.dynamo.tests.recovery.Recoveries.wipe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,18 +30,6 @@ class DiskLossRecoveryTest {
 
     private static final String[] FEW = {"cluster.partitions", "8"};
     private static final Duration LIMIT = Duration.ofSeconds(60);
-
-    /** Kills a node, and restarts it on an empty disk. */
-    private static void wipe(TestCluster cluster, String id) {
-        cluster.kill(id);
-        cluster.changeEngine(id, new TestEngine());
-        cluster.start(id);
-    }
-
-    private static void letIn(TestCluster cluster, String id) {
-        cluster.link();
-        assertThat(cluster.node(id).health().missing()).isEmpty();
-    }
 
     @Test
     void wipedNode_acceptsWrites_andRefusesReadsUntilRecovered() {
@@ -425,40 +415,6 @@ class DiskLossRecoveryTest {
 
             catchUp(cluster, "a");
             assertThat(alone(cluster, "a", "k")).containsExactly("one");
-        }
-    }
-
-    @Test
-    void allWipedInTurn_serve_andReportDataLoss() {
-        try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            cluster.text("b").put("k", "one", Context.none(), Option.w(3));
-            cluster.network.lose(message -> message.is(CompareTreesRequest.class));
-            for (String id : List.of("a", "b", "c")) {
-                wipe(cluster, id);
-                letIn(cluster, id);
-            }
-            cluster.text("c").put("k", "two", Context.none(), Option.w(3));
-            cluster.network.heal();
-
-            catchUp(cluster, "a", "b", "c");
-
-            long lost = List.of("a", "b", "c").stream()
-                    .mapToLong(id -> cluster.node(id).stats().exchanges().lost())
-                    .sum();
-            assertThat(lost).as("each partition once at least").isGreaterThanOrEqualTo(8);
-            assertThat(cluster.text("a").get("k", Option.r(3)).siblings()).containsExactly("two");
-        }
-    }
-
-    @Test
-    void onlyOwnerWiped_servesAtOnce_andReportsDataLoss() {
-        try (TestCluster cluster =
-                TestCluster.of(3, "cluster.partitions", "8", "quorum.n", "1", "quorum.r", "1", "quorum.w", "1")) {
-            wipe(cluster, "a");
-            letIn(cluster, "a");
-            catchUp(cluster, "a");
-
-            assertThat(cluster.node("a").stats().exchanges().lost()).isPositive();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,5 +45,17 @@ final class Recoveries {
                 .setPartitions(partitions)
                 .addAllWaitingFor(List.of(waitingFor))
                 .build();
+    }
+
+    /** Kills a node, and restarts it on an empty disk. */
+    static void wipe(TestCluster cluster, String id) {
+        cluster.kill(id);
+        cluster.changeEngine(id, new TestEngine());
+        cluster.start(id);
+    }
+
+    static void letIn(TestCluster cluster, String id) {
+        cluster.link();
+        assertThat(cluster.node(id).health().missing()).isEmpty();
     }
 }
