@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -66,7 +67,7 @@ final class PruningChecker {
                 latest.put(change.key(), after);
                 if (after.isEmpty()) {
                     removed.put(place, shown);
-                } else if (!isNew && !pruned.isEmpty() && !cluster.isOnOlderDisk(node)) {
+                } else if (!isNew && !pruned.isEmpty() && !dropsStaleData(node, before, pruned)) {
                     check(node, StoredKey.parse(change.key()), pruned);
                 }
                 checkNotRestored(node, StoredKey.parse(change.key()), before, after);
@@ -81,6 +82,13 @@ final class PruningChecker {
                         HintChecker.parse(change.value()).set());
             }
         }
+    }
+
+    /** A node that joins takes over the purge history as an old disk does: it drops versions, and copies them back. */
+    private boolean dropsStaleData(String node, VersionSet before, CausalContext dropped) {
+        NodeCore core = cluster.core(node);
+        return cluster.isOnOlderDisk(node)
+                || exists(before, dropped) && core != null && core.recovery().isPresent();
     }
 
     private static VersionSet set(byte @Nullable [] record) {
