@@ -128,6 +128,8 @@ class ClusterDamageIT {
             Engines.flipBit(table, Files.size(table) / 2);
 
             cluster.nodes.add();
+            // The join may copy from a and b only. These reads make c find the damage while it runs.
+            var unused = cluster.lacking("c");
 
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> cluster.nodes.nodes().stream()
