@@ -66,7 +66,7 @@ record BulkService(RemoteServices services) {
     }
 
     private static CompletionStage<Result> put(AdmittedCall call, ByteStore store, Entry entry) {
-        var name = new RequestOptions.Id(ApiMapper.writeId(entry.getId()), false);
+        var name = new KeyValueService.Name(new RequestOptions.Id(ApiMapper.writeId(entry.getId()), false), true);
         var content = new KeyValueService.Content(entry.getValue().toByteArray(), null);
         return KeyValueService.write(call, store, entry.getKey(), content, entry.getSeen(), entry.getOptions(), name)
                 .thenApply(written -> DONE);

@@ -158,25 +158,29 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                         name));
     }
 
+    /** {@code isGiven} is false if the node has created the id, so that the client does not know it yet (ADR 0004). */
+    record Name(RequestOptions.Id option, boolean isGiven) {
+        Attempt attempt() {
+            if (!isGiven) {
+                return Attempt.ANONYMOUS;
+            }
+            return option.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+        }
+    }
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Content(byte @Nullable [] value, byte @Nullable [] remains) {}
 
     static CompletionStage<WriteResult> write(
-            AdmittedCall call,
-            ByteStore store,
-            String key,
-            Content content,
-            Seen seen,
-            WriteOptions given,
-            RequestOptions.Id name) {
-        RequestOptions options = OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name);
-        Attempt attempt = name.repeated() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+            AdmittedCall call, ByteStore store, String key, Content content, Seen seen, WriteOptions given, Name name) {
+        RequestOptions options =
+                OptionMapper.options(content.value == null ? Verb.DELETE : Verb.PUT, given, name.option);
         Write write = new Write(
                 content.value,
                 ApiMapper.context(seen),
                 options.expiry(),
-                name.id(),
-                attempt,
+                name.option.id(),
+                name.attempt(),
                 given.getSinceMillis(),
                 content.remains);
         return store.write(key, write, options, call.leftNanos(store.timeoutNanos(options, true)));
@@ -187,7 +191,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             WriteOptions options,
             WriteName given,
             StreamObserver<WriteResponse> answer,
-            BiFunction<AdmittedCall, RequestOptions.Id, CompletionStage<WriteResult>> work) {
+            BiFunction<AdmittedCall, Name, CompletionStage<WriteResult>> work) {
         RequestOptions.Id name;
         try {
             name = ApiMapper.named(given, services::newWriteId);
@@ -199,13 +203,14 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis(), answer) {
             @Override
             CompletionStage<?> serve() {
-                return attempt(() -> work.apply(this, name)).whenComplete((result, failure) -> {
-                    if (failure == null) {
-                        answer(answer, name, result);
-                    } else {
-                        answer.onError(ErrorMapper.ofWrite(failure, name, false));
-                    }
-                });
+                return attempt(() -> work.apply(this, new Name(name, given.hasId())))
+                        .whenComplete((result, failure) -> {
+                            if (failure == null) {
+                                answer(answer, name, result);
+                            } else {
+                                answer.onError(ErrorMapper.ofWrite(failure, name, false));
+                            }
+                        });
             }
 
             @Override
