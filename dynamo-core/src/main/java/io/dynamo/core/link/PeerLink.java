@@ -427,6 +427,11 @@ public final class PeerLink implements Peer {
     }
 
     @Override
+    public boolean isRecoveringADisk() {
+        return last.isRecoveringADisk();
+    }
+
+    @Override
     public int copying() {
         return isLinked() ? last.copying() : 0;
     }

@@ -164,7 +164,9 @@ public final class StaleDiskDetector {
     private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
         Map<Integer, Long> own = new TreeMap<>();
         PurgeProgress.stored(services.meta()).forEach(one -> own.put(one.partition(), one.voted()));
-        boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK;
+        // Memory starts empty, so it is never an old copy.
+        boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK
+                && !services.engine().isInMemory();
         List<PurgeProgress> missing = new ArrayList<>();
         for (PurgeProgress one : theirs) {
             long limit = isOld ? Math.max(one.voted(), one.ordered()) : one.ordered();

@@ -192,7 +192,7 @@ public final class PurgeLane implements PartitionListener {
             boolean isAnyDue = !due(partition, services.runtime().wallMillis(), null, GLANCE)
                     .candidates()
                     .isEmpty();
-            blockedBy(partition, isAnyDue && isFirstOwner(partition) ? unlinked(partition) : List.of());
+            blockedBy(partition, isAnyDue && isFirstOwner(partition) ? unavailable(partition) : List.of());
         }
     }
 
@@ -200,7 +200,7 @@ public final class PurgeLane implements PartitionListener {
     boolean leads(int partition) {
         return isStable(partition)
                 && isFirstOwner(partition)
-                && unlinked(partition).isEmpty();
+                && unavailable(partition).isEmpty();
     }
 
     /** A next owner has no part in purging yet, and could bring back versions that it copied earlier. */
@@ -213,9 +213,13 @@ public final class PurgeLane implements PartitionListener {
         return services.routing().ownRank(partition) == 0;
     }
 
-    private List<String> unlinked(int partition) {
+    /**
+     * Returns the members that are not linked, or recover a disk. The latter would take a round that they miss for one that
+     * their disk has forgotten, and delete writes that they have acknowledged since (ADR 0033).
+     */
+    private List<String> unavailable(int partition) {
         return Arrays.stream(services.routing().preferenceList(partition))
-                .filter(peer -> !peer.isLinked())
+                .filter(peer -> !peer.isLinked() || peer.isRecoveringADisk())
                 .map(Peer::id)
                 .toList();
     }

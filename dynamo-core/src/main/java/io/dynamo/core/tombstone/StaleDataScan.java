@@ -67,7 +67,7 @@ public final class StaleDataScan implements Runnable {
             } else {
                 // The number is raised last, and synced with the deletions: after an earlier crash the scan starts
                 // again.
-                tombstones.sync(elsewhere.partition(), Math.max(elsewhere.voted(), elsewhere.ordered()), this::end);
+                tombstones.takeOver(elsewhere, this::end);
             }
         } catch (StorageException e) {
             end(e);

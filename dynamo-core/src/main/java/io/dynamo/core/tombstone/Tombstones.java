@@ -1,6 +1,7 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
+import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;
@@ -221,10 +222,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * @param done receives null or the failure
      */
     public void sync(int partition, long epoch, Consumer<@Nullable StorageException> done) {
-        CommitBatch batch = replica.batch();
-        purgedTombstones.raiseTo(partition, epoch, runtime.wallMillis() - minAgeMillis, batch);
-        batch.raiseTo(Durability.SYNC);
-        batch.await(done);
+        store(partition, epoch, runtime.wallMillis() - minAgeMillis, done);
     }
 
     /**
@@ -241,6 +239,23 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             }
         }
         sync(partition, epoch, done);
+    }
+
+    /** Stores another member's last round in the same way, with its time, unless this node has answered a later one. */
+    void takeOver(PurgeProgress theirs, Consumer<@Nullable StorageException> done) {
+        long epoch = Math.max(theirs.voted(), theirs.ordered());
+        if (epoch(theirs.partition()) > epoch) {
+            sync(theirs.partition(), epoch, done);
+        } else {
+            store(theirs.partition(), epoch, theirs.untilMillis(), done);
+        }
+    }
+
+    private void store(int partition, long epoch, long untilMillis, Consumer<@Nullable StorageException> done) {
+        CommitBatch batch = replica.batch();
+        purgedTombstones.raiseTo(partition, epoch, untilMillis, batch);
+        batch.raiseTo(Durability.SYNC);
+        batch.await(done);
     }
 
     /**

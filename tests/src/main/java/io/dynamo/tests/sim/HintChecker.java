@@ -1,9 +1,7 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
-import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
@@ -116,15 +114,6 @@ final class HintChecker {
         }
     }
 
-    private boolean isOlderThanAPurgeRound(StoredKey key, VersionSet set) {
-        byte[] voteKey = MetaKey.PURGE_VOTED.of(key.partition()).bytes();
-        long writtenMillis = HybridClock.millis(set.highestTimestamp());
-        return cluster.machines().stream()
-                .map(machine -> machine.disk.shown(KeySpace.META, voteKey))
-                .anyMatch(vote ->
-                        vote != null && writtenMillis <= ByteBuffer.wrap(vote).getLong(Long.BYTES));
-    }
-
     private void handedOff(String fallback, StoredKey key, VersionSet set, String target) {
         // Without syncing, a crash may have destroyed the owner's copy after it was acknowledged.
         if (!isSynced || !cluster.ids().contains(target) || !cluster.members().isOwner(target, key, fallback)) {
@@ -145,10 +134,6 @@ final class HintChecker {
                 && storedNanos.getOrDefault(fallback + " " + target + " " + key, 0L) <= machine.wipedNanos) {
             // The fallback restarted with an old copy of its disk, which contains the hint again. It drops hints that
             // may have been purged since.
-            return;
-        }
-        if (machine.showsOlder && cluster.isOnOlderDisk(fallback) && isOlderThanAPurgeRound(key, set)) {
-            // Until it has recovered, it cannot tell such hints from those of the old copy (ADR 0033).
             return;
         }
         byte[] record = cluster.machine(target).disk.synced(KeySpace.RECORDS, key.bytes());

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 /** A node on an old copy of its data directory detects the rollback, and serves reads again after recovery. */
 class RestoredDirectoryTest {
 
-    private static final String[] FEW = {"cluster.partitions", "8"};
+    static final String[] FEW = {"cluster.partitions", "8"};
 
-    private static void restartOn(TestCluster cluster, String id, TestEngine engine) {
+    static void restartOn(TestCluster cluster, String id, TestEngine engine) {
         cluster.kill(id);
         cluster.changeEngine(id, engine);
         cluster.start(id);
@@ -231,92 +231,6 @@ class RestoredDirectoryTest {
         }
     }
 
-    private static TestCluster purging() {
-        return TestCluster.of(
-                3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s", "session.lifetime", "1m");
-    }
-
-    private static void deleteAndPurge(TestCluster cluster, String key) {
-        Context seen = cluster.text("a").get(key).context();
-        cluster.text("a").delete(key, seen, Option.w(3));
-        cluster.time.run(Duration.ofMinutes(5));
-        for (String id : List.of("a", "b", "c")) {
-            assertThat(cluster.held(id, key).isEmpty()).as("purged").isTrue();
-        }
-    }
-
-    @Test
-    void restoredCopy_dropsPurgedRecords_andKeepsTheOthers() {
-        try (TestCluster cluster = purging()) {
-            cluster.text("a").put("k", "v", Context.none(), Option.w(3));
-            cluster.text("a").put("other", "w", Context.none(), Option.w(3));
-            TestEngine copy = cluster.engine("c").copy();
-            deleteAndPurge(cluster, "k");
-            restartOn(cluster, "c", copy);
-            cluster.link();
-            catchUp(cluster, "c");
-            cluster.time.run(TestCluster.SECOND.multipliedBy(5));
-
-            for (String id : List.of("a", "b", "c")) {
-                assertThat(alone(cluster, id, "k")).isEmpty();
-                assertThat(alone(cluster, id, "other")).containsExactly("w");
-            }
-        }
-    }
-
-    /** Like a member that was taken out of the configuration, and whose directory no other member has seen since. */
-    @Test
-    void copyWithAPlausibleSequence_isDetectedByItsVoteNumber() {
-        try (TestCluster cluster = purging()) {
-            cluster.text("a").put("k", "v", Context.none(), Option.w(3));
-            TestEngine copy = cluster.engine("c").copy();
-            deleteAndPurge(cluster, "k");
-            copy.durableSequence = Long.MAX_VALUE / 2;
-            restartOn(cluster, "c", copy);
-            cluster.link();
-            catchUp(cluster, "c");
-            cluster.time.run(TestCluster.SECOND.multipliedBy(5));
-
-            for (String id : List.of("a", "b", "c")) {
-                assertThat(alone(cluster, id, "k")).isEmpty();
-            }
-        }
-    }
-
-    /**
-     * The only member that can detect the copies returns late. Writes that the two others acknowledged meanwhile must
-     * stay.
-     */
-    @Test
-    void twoCopies_whileTheThirdIsDown_keepNewerWrites() {
-        try (TestCluster cluster = purging()) {
-            String key = "k";
-            String next = cluster.keyNextTo(key);
-            cluster.text("a").put(key, "v", Context.none(), Option.w(3));
-            TestEngine b = cluster.engine("b").copy();
-            TestEngine c = cluster.engine("c").copy();
-            deleteAndPurge(cluster, key);
-            cluster.kill("a", "b", "c");
-            cluster.changeEngine("b", b);
-            cluster.changeEngine("c", c);
-            cluster.start("b");
-            cluster.start("c");
-            cluster.link();
-            cluster.text("b").put(next, "new", Context.none(), Option.w(2));
-            cluster.time.run(Duration.ofMinutes(1));
-            cluster.start("a");
-            cluster.link();
-            catchUp(cluster, "b");
-            catchUp(cluster, "c");
-            cluster.time.run(TestCluster.SECOND.multipliedBy(5));
-
-            for (String id : List.of("a", "b", "c")) {
-                assertThat(alone(cluster, id, key)).as(id).isEmpty();
-                assertThat(alone(cluster, id, next)).as(id).containsExactly("new");
-            }
-        }
-    }
-
     /** The node may still drop the write, along with all data as old as the purged records. */
     @Test
     void hintsForARolledBackNode_areKeptUntilItHasRecovered() {
@@ -335,7 +249,7 @@ class RestoredDirectoryTest {
             cluster.time.run(TestCluster.SECOND.multipliedBy(20));
 
             assertThat(recoveryProgress(cluster, "a")).isPresent();
-            assertThat(cluster.held("a", key).isEmpty()).as("was handed over").isFalse();
+            assertThat(older.entries(KeySpace.RECORDS)).as("was handed over").isNotEmpty();
             assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(1);
             cluster.network.heal();
             catchUp(cluster, "a");
@@ -344,7 +258,7 @@ class RestoredDirectoryTest {
         }
     }
 
-    private static int partition(String key) {
+    static int partition(String key) {
         return Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 8);
     }
 

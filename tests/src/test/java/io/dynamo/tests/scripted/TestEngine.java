@@ -235,7 +235,7 @@ public final class TestEngine implements StorageEngine {
 
     @Override
     public long durableSequence() {
-        return durableSequence;
+        return isInMemory ? 0 : durableSequence;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.dynamo.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -100,33 +99,6 @@ class HintCheckerTest {
         write(cluster, "b", new WriteBatch().put(KeySpace.RECORDS, key, record.array()));
         write(cluster, "d", new WriteBatch().delete(KeySpace.HINTS, key));
         assertThat(other.judge()).noneMatch(found -> found.startsWith("HINT"));
-    }
-
-    @Test
-    void hintStoredAfterARollback_mayBeDroppedOnlyForAPurgeRoundDuringRecovery() {
-        VirtualCluster cluster = new VirtualCluster(1, CALM);
-        InvariantChecker checker = new InvariantChecker(cluster, CALM);
-        byte[] key = key("k").bytes();
-        Runnable storeAndDrop = () -> {
-            write(cluster, "d", new WriteBatch().put(KeySpace.HINTS, key, hint(set(1), List.of("a"))));
-            write(cluster, "d", new WriteBatch().delete(KeySpace.HINTS, key));
-        };
-        cluster.goBack("d");
-        cluster.run(Duration.ofSeconds(1));
-
-        storeAndDrop.run();
-        assertThat(checker.judge()).as("without a round").hasSize(1);
-
-        WriteBatch vote = new WriteBatch();
-        PurgeProgress.voted(key("k").partition(), 1, 1, vote);
-        write(cluster, "b", vote);
-        storeAndDrop.run();
-        assertThat(checker.judge()).hasSize(1);
-
-        cluster.restart("d");
-        cluster.runUntil(() -> !cluster.isOnOlderDisk("d"), Duration.ofSeconds(30));
-        storeAndDrop.run();
-        assertThat(checker.judge()).hasSize(2).allMatch(found -> found.startsWith("HINT"));
     }
 
     @Test
