@@ -28,7 +28,7 @@ class DiskFullIT {
     @Test
     void diskFull_refusesWrites_servesReads_andLosesNothing() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
-        boolean mounted = Engines.run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", disk.toString());
+        boolean mounted = Engines.run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString());
         if (!mounted) {
             System.out.println("DiskFullIT: skipped, this user may not mount a file system");
         }
@@ -41,7 +41,8 @@ class DiskFullIT {
     }
 
     private static void fillAndReopen(Path disk) throws Exception {
-        Path ballast = Files.write(disk.resolve("ballast"), new byte[8 << 20]);
+        // After the reopen, a compaction may copy all 16 MiB of data. That must not fill the disk again.
+        Path ballast = Files.write(disk.resolve("ballast"), new byte[48 << 20]);
         int written = 0;
         try (StorageEngine engine = Engines.open(disk.resolve("data"), "write-buffer", "4MiB")) {
             StorageException failure = null;
