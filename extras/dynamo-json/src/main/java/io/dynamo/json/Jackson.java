@@ -40,8 +40,10 @@ import tools.jackson.databind.type.MapType;
 
 /** Configures Jackson so that values survive a round trip, and equal values have equal text. */
 final class Jackson {
-    static final JsonMapper MAPPER =
-            builder().annotationIntrospector(new Annotations.OfRecords()).build();
+    static final JsonMapper MAPPER = builder()
+            .annotationIntrospector(new Annotations.OfRecords())
+            .addModule(new SimpleModule("added fields").setDeserializerModifier(new AddedFields()))
+            .build();
 
     static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

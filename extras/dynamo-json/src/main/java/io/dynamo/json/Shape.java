@@ -160,12 +160,8 @@ sealed interface Shape {
         }
     }
 
-    /**
-     * A field of a record.
-     *
-     * @param empty what it reads as if neither the document nor the initial record has it
-     */
-    record Field(String name, Shape shape, JsonNode empty) {}
+    /** A field of a record. */
+    record Field(String name, Shape shape) {}
 
     /** A record. It neither reads nor writes the paths of fields that its class does not have. */
     record Fields(List<Field> fields) implements Shape {
@@ -176,10 +172,11 @@ sealed interface Shape {
             }
             ObjectNode object = Jackson.NODES.objectNode();
             for (Field field : fields) {
-                JsonNode first = initial.has(field.name) ? initial.get(field.name) : field.empty;
-                object.set(field.name, field.shape.read(stored, Document.path(path, field.name), first));
+                JsonNode value = field.shape.read(stored, Document.path(path, field.name), initial.path(field.name));
+                object.set(field.name, value);
             }
-            return object;
+            // AddedFields supplies the fields that neither the document nor the initial record has.
+            return object.removeIf(JsonNode::isMissingNode);
         }
 
         @Override

@@ -23,8 +23,6 @@ import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.NullNode;
 
 /** Derives the shape of a record class from the types of its fields, and refuses those that cannot be merged. */
 final class Shapes {
@@ -147,7 +145,7 @@ final class Shapes {
                     || fields.stream().anyMatch(other -> other.name().equals(stored))) {
                 throw new IllegalArgumentException(name + " is stored as '" + stored + "'; allowed: a name of its own");
             }
-            fields.add(new Shape.Field(stored, shape, empty(type)));
+            fields.add(new Shape.Field(stored, shape));
         }
         return record;
     }
@@ -163,13 +161,6 @@ final class Shapes {
         }
         throw new IllegalArgumentException(
                 field + " is a @Sum of " + type.toCanonical() + "; allowed: long, int, or a Map with such values");
-    }
-
-    private static JsonNode empty(JavaType type) {
-        if (type.isMapLikeType()) {
-            return Jackson.NODES.objectNode();
-        }
-        return type.isContainerType() ? Jackson.NODES.arrayNode() : NullNode.getInstance();
     }
 
     private static boolean isMap(JavaType type) {

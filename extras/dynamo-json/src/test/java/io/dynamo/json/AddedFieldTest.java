@@ -1,0 +1,124 @@
+package io.dynamo.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
+import java.time.DayOfWeek;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a field which a newer class adds has the same value wherever its record is nested. */
+class AddedFieldTest {
+    record OldLine(String item, List<String> storedNull) {}
+
+    record Line(
+            String item,
+            List<String> storedNull,
+            @StoredAs("remarks") List<String> notes,
+            Set<String> tags,
+            Map<String, Long> taxes,
+            EnumSet<DayOfWeek> days,
+            EnumMap<DayOfWeek, Long> hours,
+            byte[] image,
+            String[] links,
+            Optional<List<String>> options,
+            OptionalInt rank,
+            long count,
+            String text) {}
+
+    private static final Line LINE = new Line(
+            "tea",
+            null,
+            List.of(),
+            Set.of(),
+            Map.of(),
+            EnumSet.noneOf(DayOfWeek.class),
+            new EnumMap<>(DayOfWeek.class),
+            new byte[0],
+            new String[0],
+            Optional.empty(),
+            OptionalInt.empty(),
+            0,
+            null);
+
+    static class Bean<T> {
+        public T content;
+    }
+
+    record Places<T>(
+            T field,
+            Map<String, T> map,
+            List<T> list,
+            Set<T> set,
+            Optional<T> optional,
+            T[] array,
+            @Whole T whole,
+            @Whole Bean<T> bean,
+            Map<String, List<Map<String, Set<Optional<T>>>>> deep) {
+
+        static <T> Places<T> of(T[] array) {
+            T line = array[0];
+            Bean<T> bean = new Bean<>();
+            bean.content = line;
+            return new Places<>(
+                    line,
+                    Map.of("a", line),
+                    List.of(line),
+                    Set.of(line),
+                    Optional.of(line),
+                    array,
+                    line,
+                    bean,
+                    Map.of("a", List.of(Map.of("b", Set.of(Optional.of(line))))));
+        }
+    }
+
+    sealed interface OldPayment {}
+
+    @JsonTypeName("Card")
+    record OldCard(String digits) implements OldPayment {}
+
+    sealed interface Payment {}
+
+    record Card(String digits, List<String> holders) implements Payment {}
+
+    record OldOrder(Places<OldLine> lines, @Whole OldPayment payment) {}
+
+    record Order(Places<Line> lines, @Whole Payment payment) {}
+
+    private final RecordMapper<Order> newer = new RecordMapper<>("s", new Order(null, null));
+    private final Document stored = new RecordMapper<>("s", new OldOrder(null, null))
+            .change(
+                    "k",
+                    Document.EMPTY,
+                    old -> new OldOrder(Places.of(new OldLine[] {new OldLine("tea", null)}), new OldCard("1")))
+            .stamp(new WriteId(1, 1));
+
+    @Test
+    void addedField_whereverItsRecordIsNested_isEmpty() {
+        assertThat(newer.read("k", stored))
+                .usingRecursiveComparison()
+                .isEqualTo(new Order(Places.of(new Line[] {LINE}), new Card("1", List.of())));
+    }
+
+    @Test
+    void addedCollection_changedInPlace_isStored() {
+        Document changed = newer.change("k", stored, order -> {
+            order.lines.list.get(0).notes.add("hot");
+            order.lines.set.iterator().next().notes.add("iced");
+            return order;
+        });
+
+        Places<Line> lines = newer.read("k", changed).lines;
+        assertThat(lines.list).extracting(Line::notes).containsExactly(List.of("hot"));
+        assertThat(lines.set).extracting(Line::notes).containsExactly(List.of("iced"));
+    }
+}
