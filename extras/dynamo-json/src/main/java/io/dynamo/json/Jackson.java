@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -61,6 +62,9 @@ final class Jackson {
                         .setSerializerModifier(new CollectionWriters())
                         .addKeySerializer(Locale.class, new LocaleKeyWriter())
                         .addKeyDeserializer(Locale.class, new LocaleKeyReader()))
+                // By default, Jackson neither writes a field without a getter nor reads a final one.
+                .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
+                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
                 .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED, JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -77,6 +81,14 @@ final class Jackson {
             return '"' + node.asString() + '"';
         }
         return node.isIntegralNumber() ? node.asString() : MAPPER.writeValueAsString(node);
+    }
+
+    /** Refuses a value that would be read back differently, such as a subclass with more fields. */
+    static void checkReadBack(boolean isSame, String field, Object written, @Nullable Object read) {
+        if (!isSame) {
+            throw new IllegalArgumentException(
+                    String.format(Locale.ROOT, "%.200s = %.200s would be read as %.400s", field, written, read));
+        }
     }
 
     /** Refuses a type whose order would be lost, because names and elements are stored sorted. */

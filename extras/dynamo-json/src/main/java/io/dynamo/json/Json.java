@@ -2,8 +2,10 @@ package io.dynamo.json;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Converts values and documents to JSON. */
@@ -21,10 +23,16 @@ public final class Json {
     private Json() {}
 
     private static byte[] encode(Class<?> type, Object value) {
+        ObjectWriter writer = type.isSealed() ? ANNOTATED.writerFor(type) : ANNOTATED.writer();
         try {
-            byte[] bytes = ANNOTATED.writeValueAsBytes(
-                    type.isSealed() ? ANNOTATED.writerFor(type).valueToTree(value) : ANNOTATED.valueToTree(value));
-            ANNOTATED.readValue(bytes, type);
+            byte[] bytes = ANNOTATED.writeValueAsBytes(writer.valueToTree(value));
+            Object read = ANNOTATED.readValue(bytes, type);
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            String again = new String(ANNOTATED.writeValueAsBytes(writer.valueToTree(read)), StandardCharsets.UTF_8);
+            Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
+            if (read.getClass() == type) {
+                Jackson.checkReadBack(value.getClass() == type, value.getClass().getName(), text, type);
+            }
             return bytes;
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
@@ -35,7 +43,10 @@ public final class Json {
     /**
      * Returns a codec for an ordinary store, whose values are replaced whole. It sorts names and sets, so that equal
      * values have equal bytes. It obeys Jackson's annotations, and skips fields that the class does not have.
-     * Encoding throws {@link IllegalArgumentException} for a value that could not be read back.
+     *
+     * <p>Private and final fields are stored too; mark a field {@code transient} to leave it out. Encoding throws
+     * {@link IllegalArgumentException} for a value that would be read back differently. An example is a subclass of a
+     * type that is not sealed.
      *
      * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class

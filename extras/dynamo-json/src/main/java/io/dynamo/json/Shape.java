@@ -5,7 +5,6 @@ import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -114,10 +113,7 @@ sealed interface Shape {
             } catch (JacksonException e) {
                 read = "an error: " + e.getOriginalMessage();
             }
-            if (!read.equals(text)) {
-                throw new IllegalArgumentException(
-                        String.format(Locale.ROOT, "%.200s = %.200s would be read as %.400s", path, text, read));
-            }
+            Jackson.checkReadBack(read.equals(text), path, text, read);
         }
 
         /** Another class or language may have written a value with other fields, or 1 for 1.0. */
