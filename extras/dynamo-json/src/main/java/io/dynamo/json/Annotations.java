@@ -17,6 +17,7 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.util.StdConverter;
 
 /** Adds {@link StoredAs} and sealed types to what Jackson reads from annotations. */
 @SuppressWarnings("serial") // never serialized
@@ -46,6 +47,23 @@ class Annotations extends JacksonAnnotationIntrospector {
                 && !type.hasAnnotation(JsonDeserialize.class)
                 && type.getFactoryMethods().stream().noneMatch(method -> method.hasAnnotation(JsonCreator.class));
         return needsName ? JsonTypeInfo.Value.from(Named.class.getAnnotation(JsonTypeInfo.class)) : declared;
+    }
+
+    /** Checks each value of a field whose class is neither declared nor stored. */
+    @Override
+    public @Nullable Object findSerializationConverter(MapperConfig<?> config, Annotated element) {
+        if (element instanceof AnnotatedClass
+                || !Jackson.isUntyped(element.getType())
+                || _findAnnotation(element, JsonTypeInfo.class) != null
+                || _findAnnotation(element, JsonSerialize.class) != null) {
+            return super.findSerializationConverter(config, element);
+        }
+        return new StdConverter<Object, Object>() {
+            @Override
+            public Object convert(Object value) {
+                return Jackson.checkUntyped(element.getName(), element.getType(), value);
+            }
+        };
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)

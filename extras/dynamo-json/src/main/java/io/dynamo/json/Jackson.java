@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -89,6 +90,18 @@ final class Jackson {
             throw new IllegalArgumentException(
                     String.format(Locale.ROOT, "%.200s = %.200s would be read as %.400s", field, written, read));
         }
+    }
+
+    /** Returns whether a type leaves the class of its values or elements open, as Object and Number do. */
+    static boolean isUntyped(JavaType type) {
+        return type.hasContentType() ? isUntyped(type.getContentType()) : type.isTypeOrSuperTypeOf(Number.class);
+    }
+
+    /** Returns an untyped value, or refuses it. Equal text proves nothing here: a record would be read as a map. */
+    static Object checkUntyped(String field, JavaType type, Object value) {
+        Object read = MAPPER.readValue(MAPPER.writeValueAsString(value), type);
+        checkReadBack(Objects.deepEquals(value, read), field, value, "another class: declare its exact type");
+        return value;
     }
 
     /** Refuses a type whose order would be lost, because names and elements are stored sorted. */

@@ -110,6 +110,10 @@ class RoundTripTest {
             }
         }
         return Stream.of(
+                Arguments.of(Box.class, new Box<>(new Money(1)), "content"),
+                Arguments.of(Box.class, new Box<>(5L), "content"),
+                Arguments.of(Box.class, new Box<>(new byte[] {1}), "content"),
+                Arguments.of(List.class, List.of(new Money(1)), "List"),
                 Arguments.of(User.class, new Admin(), "level"),
                 Arguments.of(User.class, new Guest(), "Guest"),
                 Arguments.of(Team.class, new Team(List.of(new Admin())), "level"),
@@ -148,5 +152,15 @@ class RoundTripTest {
         assertThat(mapper.read("k", mapper.change("k", Document.EMPTY, old -> account)))
                 .usingRecursiveComparison()
                 .isEqualTo(account);
+    }
+
+    @Test
+    void whole_untypedValueThatWouldChangeItsClass_isRefused() {
+        record Event(@Whole Map<String, Object> details) {}
+        RecordMapper<Event> mapper = new RecordMapper<>("s", new Event(null));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> mapper.change("k", Document.EMPTY, old -> new Event(Map.of("at", Instant.EPOCH))))
+                .withMessageContainingAll("details", "would be read as");
     }
 }
