@@ -135,6 +135,11 @@ final class Diagnosis {
                             + count(node.getRecoveringList().size(), "partition") + ".",
                     "It copies them from all other owners: keep those running.");
         }
+        if (node.getAcceptsSnapshot()) {
+            note(
+                    node.getId() + " runs with storage.accept-snapshot: deleted keys may come back.",
+                    "Once all nodes are ready, remove the setting and restart the node.");
+        }
         if (node.getCountingHints()) {
             note(node.getId() + " is counting the hints on its disk.", "More writes may wait there than are shown.");
         }

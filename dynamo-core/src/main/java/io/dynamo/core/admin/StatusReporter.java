@@ -54,6 +54,7 @@ final class StatusReporter {
                 .setReady(health.ready())
                 .setProblem(health.problem())
                 .setStorageProblem(core.storageProblem())
+                .setAcceptsSnapshot(core.settings().acceptsSnapshot())
                 .setKeys(engine.getOrDefault("records.estimated", 0L))
                 .setStorageBytes(engine.getOrDefault("bytes", 0L))
                 .setFreeBytes(Math.max(0, core.engine().freeBytes()))

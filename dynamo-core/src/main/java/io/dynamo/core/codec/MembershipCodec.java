@@ -336,12 +336,11 @@ final class MembershipCodec {
         return Wire.PurgeProgress.newBuilder()
                 .setPartition(progress.partition())
                 .setVoted(progress.voted())
-                .setUntilMillis(progress.untilMillis())
-                .setOrdered(progress.ordered())
+                .setCommitted(progress.committed())
                 .build();
     }
 
     private static PurgeProgress decode(Wire.PurgeProgress in) {
-        return new PurgeProgress(in.getPartition(), in.getVoted(), in.getUntilMillis(), in.getOrdered());
+        return new PurgeProgress(in.getPartition(), in.getVoted(), in.getCommitted());
     }
 }

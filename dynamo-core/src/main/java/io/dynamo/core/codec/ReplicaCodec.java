@@ -86,11 +86,10 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.PUT_REPLICA_RESPONSE,
                     PutReplicaResponse.class,
-                    (out, put) -> out.setPutReplicaResponse(Wire.PutReplicaResponse.newBuilder()
-                            .setMayDrop(put.mayDrop())
-                            .setIsHint(put.isHint())),
+                    (out, put) -> out.setPutReplicaResponse(
+                            Wire.PutReplicaResponse.newBuilder().setIsHint(put.isHint())),
                     Wire.Envelope::getPutReplicaResponse,
-                    in -> new PutReplicaResponse(in.getMayDrop(), in.getIsHint())),
+                    in -> new PutReplicaResponse(in.getIsHint())),
             Row.of(
                     MessageCase.COORDINATE_PUT,
                     CoordinatePutRequest.class,

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param nodeId the id of this node, one of the members
  * @param storeDefaults the settings of stores that the configuration does not name
  * @param stores the settings by store name
+ * @param acceptsSnapshot whether a data directory that has forgotten a purge is merged instead of refused
  */
 public record NodeSettings(
         String nodeId,
@@ -24,7 +25,8 @@ public record NodeSettings(
         Detector detector,
         AntiEntropy antiEntropy,
         StoreSettings storeDefaults,
-        Map<String, StoreSettings> stores) {
+        Map<String, StoreSettings> stores,
+        boolean acceptsSnapshot) {
 
     /**
      * The cluster.
@@ -202,7 +204,8 @@ public record NodeSettings(
     public NodeSettings with(Member self, List<Address> seeds) {
         Cluster other = new Cluster(
                 cluster.name(), cluster.secret(), cluster.partitions(), self, cluster.readyTimeout(), seeds);
-        return new NodeSettings(nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores);
+        return new NodeSettings(
+                nodeId, other, limits, requests, detector, antiEntropy, storeDefaults, stores, acceptsSnapshot);
     }
 
     /** Returns this node as a member. */

@@ -107,7 +107,8 @@ public final class SettingsReader {
                         config.optional("tombstones.purge-interval", config::duration),
                         config.optional("advanced.version-vector.prune-threshold", config::number)),
                 stores.storeDefaults(),
-                stores.stores());
+                stores.stores(),
+                config.flag("storage.accept-snapshot"));
         problems.addAll(config.problems());
         return new LoadedConfig(node, storage, transport, problems);
     }

@@ -28,6 +28,12 @@ public record MetaKey(String name) {
     /** Exists once this node was removed from its cluster. */
     public static final MetaKey REMOVED = new MetaKey("removed");
 
+    /** Exists until a new directory in an existing cluster has adopted the purge numbers of all members. */
+    public static final MetaKey NEW_DIRECTORY = new MetaKey("new-directory");
+
+    /** Exists once the directory is known to have forgotten a purge, until an operator accepts it. */
+    public static final MetaKey REFUSED_SNAPSHOT = new MetaKey("refused-snapshot");
+
     /** This node's Paxos vote on the next cluster state. */
     public static final MetaKey VOTE = new MetaKey("vote");
 
@@ -46,11 +52,11 @@ public record MetaKey(String name) {
     /** By member: the latest known state of its data directory. */
     public static final MetaKey HIGH_WATER_MARK = new MetaKey("seen/");
 
-    /** By partition: the last purge round that this node has answered. */
-    public static final MetaKey PURGE_VOTED = new MetaKey("epoch/");
+    /** By partition: the {@link PurgeProgress} as of the last round in which this node took part. */
+    public static final MetaKey PURGE_PROGRESS = new MetaKey("purge-progress/");
 
-    /** By partition: the last purge round that this node has carried out. */
-    public static final MetaKey PURGE_ORDERED = new MetaKey("order/");
+    /** By partition: the {@link PurgeProgress} that this node has adopted from other members. */
+    public static final MetaKey PURGE_ADOPTED = new MetaKey("purge-adopted/");
 
     /** By partition: the tombstones that were purged last. */
     public static final MetaKey PURGED = new MetaKey("purged/");

@@ -171,15 +171,6 @@ public final class RecoveryState {
     }
 
     /**
-     * Returns whether this node may still delete old records of a partition, because the other replicas may have purged
-     * them. True for an old copy of a directory until the partition is recovered.
-     */
-    public boolean mayDrop(int partition) {
-        Progress now = published;
-        return now.state() == State.ROLLED_BACK && now.lacks(partition);
-    }
-
-    /**
      * Returns the number of incomplete partitions.
      *
      * @param all the number of partitions of the cluster
@@ -272,10 +263,8 @@ public final class RecoveryState {
     /**
      * Starts recovery because the directory is an old copy of itself, or old in some partitions. Applies in every
      * state, and adds to the partitions that are already incomplete.
-     *
-     * @return whether the state is on disk
      */
-    public boolean markRolledBack(BitSet partitions) {
+    public void markRolledBack(BitSet partitions) {
         Progress before = reached();
         if (!before.includesRollback(partitions)) {
             while (!reached.compareAndSet(before, before.rolledBack(partitions))) {
@@ -288,18 +277,6 @@ public final class RecoveryState {
             published = reached();
             write();
         }
-        return isStored;
-    }
-
-    /**
-     * Like {@link #markRolledBack}, but no partition counts as recovered until {@link #resume}: old records of these
-     * partitions are about to be deleted.
-     *
-     * @return whether the state is on disk
-     */
-    public boolean markRolledBackAndPause(BitSet partitions) {
-        isPaused = true;
-        return markRolledBack(partitions);
     }
 
     /**
@@ -318,7 +295,7 @@ public final class RecoveryState {
         rebuilt.put(KeySpace.META, MetaKey.RECOVERY.bytes(), damaged.bytes());
     }
 
-    /** Restarts recovery after the old or damaged records were deleted. */
+    /** Restarts recovery after the damaged records were deleted. */
     public void resume() {
         isPaused = false;
         startRecovery.run();

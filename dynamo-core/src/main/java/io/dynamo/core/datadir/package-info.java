@@ -16,8 +16,8 @@
  * </pre>
  *
  * <p>An old copy is noticed by the storage engine (synced writes are missing), by a member that has seen a later state,
- * or by a higher purge number of another owner ({@link io.dynamo.core.datadir.PurgeProgress}). In the last case,
- * records that the other replicas may have purged are deleted first. Reasons: ADR 0024, ADR 0033.
+ * or by another member's purge numbers ({@link io.dynamo.core.datadir.PurgeHistory}). In the last case,
+ * the node stops unless an operator has accepted the snapshot. Reasons: ADR 0024, ADR 0033.
  *
  * <p>Start with {@link io.dynamo.core.datadir.MetaKey}, which lists all that is stored here. May use {@code config}, {@code merkle}, {@code ring} and
  * {@code versioning}. Called from any thread.

@@ -4,7 +4,6 @@ import io.dynamo.api.inspect.NodeEvent.HintDelivered;
 import io.dynamo.api.inspect.NodeEvent.HintRefused;
 import io.dynamo.core.admission.BackgroundMemory;
 import io.dynamo.core.admission.BackgroundRateLimiter;
-import io.dynamo.core.handoff.HandoffRequest.Ending;
 import io.dynamo.core.handoff.PendingHandoffs.HandoffItem;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
@@ -16,7 +15,6 @@ import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +56,6 @@ public final class Handoff {
     private final Deque<Delivery> page = new ArrayDeque<>();
     private @Nullable Page reading;
     private final Map<String, Long> notBefore = new TreeMap<>();
-    // Partitions that a target is still recovering. It gets no more records of them in this round.
-    private final Set<RecoveringPartition> recovering = new TreeSet<>(
-            Comparator.comparing(RecoveringPartition::target).thenComparingInt(RecoveringPartition::partition));
-    private long roundNotBeforeNanos;
     private HandoffScan scan;
     // The placement of the last complete round.
     private long placement;
@@ -100,14 +94,7 @@ public final class Handoff {
         }
     }
 
-    private record Delivery(HandoffItem item, Peer target, Page page) {
-
-        RecoveringPartition partition() {
-            return new RecoveringPartition(target.id(), item.key().partition());
-        }
-    }
-
-    private record RecoveringPartition(String target, int partition) {}
+    private record Delivery(HandoffItem item, Peer target, Page page) {}
 
     public Handoff(LaneServices services, PendingHandoffs pending, BackgroundRateLimiter limiter) {
         this.services = services;
@@ -127,7 +114,6 @@ public final class Handoff {
     /** Starts a round at once, because a node is reachable again or has restarted. */
     public void returned(Peer target) {
         notBefore.remove(target.id());
-        roundNotBeforeNanos = services.runtime().nanoTime();
         begin();
     }
 
@@ -177,15 +163,13 @@ public final class Handoff {
     /** Starts a round, unless one is running. */
     private void begin() {
         boolean isFullRoundDue = placement != routing().digest() || isAgeCheckDue();
-        boolean isTime = services.runtime().nanoTime() - roundNotBeforeNanos >= 0;
-        if (isIdle && !isClosed && (isFullRoundDue || isTime && isAnyTargetReachable())) {
+        if (isIdle && !isClosed && (isFullRoundDue || isAnyTargetReachable())) {
             isIdle = false;
             isFullRound = isFullRoundDue;
             isNewPlacement = placement != routing().digest();
             ageCheckedNanos = services.runtime().nanoTime();
             scan = pending.scan();
             roundPlacement = routing().digest();
-            recovering.clear();
         }
         sendNext();
     }
@@ -238,7 +222,7 @@ public final class Handoff {
                 if (page.isEmpty()) {
                     pause(0);
                 }
-            } else if (!isReachable(next.target()) || isUnderWay(next) || recovering.contains(next.partition())) {
+            } else if (!isReachable(next.target()) || isUnderWay(next)) {
                 page.remove();
                 next.page().delivered();
             } else if (limiter.take(next.item().bytes())) {
@@ -285,16 +269,12 @@ public final class Handoff {
     }
 
     /** After a delivery, removes the owner from the hint's targets, or removes the missed write. */
-    void ended(HandoffRequest request, Ending ending) {
+    void ended(HandoffRequest request, boolean isDelivered) {
         open.remove(request);
         request.page.delivered();
-        if (ending == Ending.FAILED) {
+        if (!isDelivered) {
             emitRefused(request, "no answer, or a refusal");
             backOff(request.target);
-        } else if (ending == Ending.KEPT) {
-            emitRefused(request, "it is recovering, and may lose the write again");
-            recovering.add(new RecoveringPartition(
-                    request.target.id(), request.item.key().partition()));
         } else if (request.placement == routing().digest() && pending.handedOver(request.item, request.target.id())) {
             emitDelivered(request);
         }
@@ -379,9 +359,6 @@ public final class Handoff {
         isIdle = true;
         // Not done earlier, because a round that failed to read must be repeated for the new placement.
         placement = roundPlacement;
-        if (!recovering.isEmpty()) {
-            roundNotBeforeNanos = services.runtime().nanoTime() + BACK_OFF_NANOS;
-        }
         logRedirected();
     }
 

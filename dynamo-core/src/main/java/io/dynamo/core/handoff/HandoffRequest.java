@@ -14,16 +14,6 @@ final class HandoffRequest extends PendingRequest {
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long RESEND_NANOS = TIMEOUT_NANOS / 4;
 
-    /** The result of the request. */
-    enum Ending {
-        HANDED_OVER,
-        /**
-         * Stored, but the target is recovering from an old disk and may drop the record again. Keep the hint.
-         */
-        KEPT,
-        FAILED
-    }
-
     final PendingHandoffs.HandoffItem item;
     final Peer target;
     final Handoff.Page page;
@@ -75,17 +65,14 @@ final class HandoffRequest extends PendingRequest {
     @Override
     protected void onResponse(Peer from, Message.Response response) {
         if (from == target) {
-            end(
-                    !(response instanceof PutReplicaResponse stored) || dataGeneration != target.dataGeneration()
-                            ? Ending.FAILED
-                            : stored.mayDrop() ? Ending.KEPT : Ending.HANDED_OVER);
+            end(response instanceof PutReplicaResponse && dataGeneration == target.dataGeneration());
         }
     }
 
     @Override
     protected void onWake(long nowNanos) {
         if (nowNanos >= deadlineNanos || !send()) {
-            end(Ending.FAILED);
+            end(false);
         } else {
             sleep();
         }
@@ -96,8 +83,8 @@ final class HandoffRequest extends PendingRequest {
         requests.remove(this);
     }
 
-    private void end(Ending ending) {
+    private void end(boolean isDelivered) {
         requests.remove(this);
-        handoff.ended(this, ending);
+        handoff.ended(this, isDelivered);
     }
 }

@@ -1,9 +1,7 @@
 package io.dynamo.core.link;
 
-import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.peer.RoutingTable;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Set;
 
 /** The lanes of this node, as membership controls them. Thread: any. */
@@ -33,12 +31,4 @@ public interface Lanes {
      * @param done called when these are deleted
      */
     void applyOwnership(boolean drops, Runnable done);
-
-    /**
-     * Deletes the records that other replicas may have purged since this node's old copy of its directory was made.
-     *
-     * @param elsewhere the purge progress of another member, for the partitions in which this disk is behind
-     * @param done called at the end, whether it succeeded or not
-     */
-    void removeStaleData(List<PurgeProgress> elsewhere, Runnable done);
 }

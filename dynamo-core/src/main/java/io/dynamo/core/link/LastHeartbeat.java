@@ -16,7 +16,6 @@ record LastHeartbeat(
         Handshake.Background background,
         boolean isCatchingUp,
         boolean isCheckingRedundancy,
-        boolean isRecoveringADisk,
         int copying,
         long clusterState,
         long wallMillis,
@@ -24,7 +23,7 @@ record LastHeartbeat(
         Handshake.Promise floor) {
 
     static final LastHeartbeat NONE =
-            new LastHeartbeat(0, Handshake.Background.NONE, true, false, false, 0, 0, 0, 0, Handshake.Promise.NONE);
+            new LastHeartbeat(0, Handshake.Background.NONE, true, false, 0, 0, 0, 0, Handshake.Promise.NONE);
 
     static LastHeartbeat of(Handshake heartbeat, long nanos) {
         return new LastHeartbeat(
@@ -32,9 +31,6 @@ record LastHeartbeat(
                 heartbeat.background(),
                 heartbeat.isCatchingUp(),
                 heartbeat.isCheckingRedundancy(),
-                heartbeat.isCheckingRedundancy()
-                        && heartbeat.copying() > 0
-                        && heartbeat.state().commits() > 0,
                 heartbeat.copying(),
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),

@@ -66,7 +66,6 @@ public final class PeerLink implements Peer {
     private volatile boolean isStored;
     private byte[] directory = NONE;
     private final AtomicInteger dataGeneration = new AtomicInteger();
-    // Whether this incarnation of the member runs on an old copy.
     private boolean isRolledBack;
     // The incarnation id with which the purge progress was compared.
     private long comparedIncarnationId;
@@ -427,11 +426,6 @@ public final class PeerLink implements Peer {
     }
 
     @Override
-    public boolean isRecoveringADisk() {
-        return last.isRecoveringADisk();
-    }
-
-    @Override
     public int copying() {
         return isLinked() ? last.copying() : 0;
     }
@@ -451,6 +445,11 @@ public final class PeerLink implements Peer {
 
     public void compared(long incarnationId) {
         comparedIncarnationId = incarnationId;
+    }
+
+    /** Returns whether the linked incarnation has started on an older state of its directory. */
+    public boolean isRolledBack() {
+        return isRolledBack;
     }
 
     public void stored(boolean isOrWillBeStored) {

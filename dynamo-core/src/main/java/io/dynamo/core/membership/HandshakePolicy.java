@@ -103,7 +103,6 @@ final class HandshakePolicy {
             return Verdict.rolledBack(
                     "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id());
         }
-        String why = staleDiskDetector.problem(link, handshake);
-        return why == null ? Verdict.ACCEPTED : Verdict.refused(why);
+        return staleDiskDetector.judge(link, handshake);
     }
 }

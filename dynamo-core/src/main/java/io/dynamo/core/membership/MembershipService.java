@@ -4,6 +4,7 @@ import io.dynamo.core.change.ClusterStates;
 import io.dynamo.core.change.NoticeFilter;
 import io.dynamo.core.codec.ForeignText;
 import io.dynamo.core.datadir.DirectoryId;
+import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.DetectorState;
 import io.dynamo.core.link.FailureDetector;
 import io.dynamo.core.link.Lanes;
@@ -81,7 +82,7 @@ public final class MembershipService {
     private long round;
     private long probes;
     private volatile long roundDueNanos;
-    private volatile Consumer<Peer> onLinked = peer -> {};
+    private volatile Consumer<PeerLink> onLinked = peer -> {};
 
     /** Starts with the stored cluster state, and without a link to any of its members. */
     public MembershipService(NodeServices services, Links all, Lanes lanes, ClusterState state) {
@@ -104,7 +105,7 @@ public final class MembershipService {
         this.gossip = new Gossip(services, links, directories, states, this::refuseRetired);
         this.dataLoss = new DataLossDetector(services, links.values(), states::current);
         this.directoryHighWaterMarks = new DirectoryHighWaterMarks(services.meta());
-        this.staleDisk = new StaleDiskDetector(services, lanes, dataLoss::ownPartitions);
+        this.staleDisk = new StaleDiskDetector(services, dataLoss::ownPartitions);
         this.heartbeats = new Heartbeats(services, incarnationId, agreed, staleDisk, states);
         this.handshakePolicy = new HandshakePolicy(
                 services.settings(), agreed, directories, directoryHighWaterMarks, staleDisk, states::current);
@@ -117,7 +118,7 @@ public final class MembershipService {
      * @param load returns this node's background load, which heartbeats carry
      * @param catchingUp returns whether this node has data to recover or missed writes to hand off, which they carry too
      */
-    public void start(Consumer<Peer> whenLinked, Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
+    public void start(Consumer<PeerLink> whenLinked, Supplier<Handshake.Background> load, BooleanSupplier catchingUp) {
         onLinked = whenLinked;
         heartbeats.setBackground(load, catchingUp);
         if (state().currentIds().size() == 1) {
@@ -181,7 +182,7 @@ public final class MembershipService {
     }
 
     private void sendHeartbeats() {
-        if (isClosed) {
+        if (isClosed || staleDisk.hasRefused()) {
             return;
         }
         heartbeats.round();
@@ -335,7 +336,7 @@ public final class MembershipService {
 
     /** Handles a heartbeat, an answer to one, or a gossip message. */
     public void onMessage(Envelope envelope) {
-        if (!notices.admits(envelope)) {
+        if (staleDisk.hasRefused() || !notices.admits(envelope)) {
             return;
         }
         Message message = envelope.message();
@@ -457,15 +458,20 @@ public final class MembershipService {
             return;
         }
         refuse(link, theirs.accepted() ? verdict.reason() : "refused by " + link + ": " + theirs.reason());
-        if (theirs.rolledBack() && staleDisk.markRolledBack(link.id(), theirs)) {
-            // The purge progress of all members must be compared again, as more of it counts now.
-            links.values().forEach(each -> each.compared(0));
+        if (theirs.rolledBack()) {
+            staleDisk.markRolledBack(link.id(), theirs);
         }
         dataLoss.refused(link, theirs, verdict.accepted());
         if (theirs.removed()) {
             services.stopReason().removed();
         } else if (theirs.fatal()) {
             services.stopReason().set(theirs.reason());
+        } else if (verdict.equals(StaleDiskDetector.LACKS_PURGES)) {
+            // Checked last: a removed member and a replaced directory lack purges too.
+            staleDisk.adoptOrRefuse(link, response.handshake());
+            if (staleDisk.hasRefused()) {
+                links.values().forEach(each -> each.refused(verdict.reason()));
+            }
         }
     }
 
@@ -510,7 +516,11 @@ public final class MembershipService {
         // HandshakePolicy has accepted this directory: it is the known one, or the first.
         WriteBatch batch = directories.remember(new WriteBatch(), link.id(), DirectoryId.of(handshake.directory()));
         directoryHighWaterMarks.store(batch, link.id(), now);
-        dataLoss.decideIfAllLetUsIn(batch);
+        if (dataLoss.notAcceptedBy().isEmpty()) {
+            // No member knows an earlier directory, a later state or a later purge than this node does by now.
+            StartupCheckpoint.acknowledged(services.recovery().putFirstStart(batch));
+            staleDisk.markEstablished(batch);
+        }
         if (isNew) {
             onLinked.accept(link);
             heartbeats.sendIfAllAreLinked(links.values());

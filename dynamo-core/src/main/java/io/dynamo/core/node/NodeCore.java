@@ -31,6 +31,7 @@ import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.StoredKey;
@@ -145,6 +146,8 @@ public final class NodeCore {
         return NodeIdentity.claim(engine, runtime, settings)
                 .thenCompose(directory -> SeedJoin.join(settings, runtime, engine, endpoint, directory)
                         .thenCompose(joined -> IncarnationStore.open(runtime, engine, directory)))
+                .thenCompose(incarnations ->
+                        StaleDiskDetector.applySetting(settings, engine).thenApply(stored -> incarnations))
                 .thenApply(incarnations -> {
                     NodeServices services = NodeServices.of(settings, runtime, engine, incarnations);
                     NodeCore node = new NodeCore(services, endpoint.toMembers(), host);

@@ -10,11 +10,11 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.coordinator.ChangeWaits;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.PutPace;
-import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.handoff.Handoff;
 import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.Links;
+import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.peer.LaneRouting;
 import io.dynamo.core.peer.LaneServices;
@@ -29,7 +29,6 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.tombstone.PurgeLane;
-import io.dynamo.core.tombstone.StaleDataScan;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.internal.OperationLimit;
@@ -304,28 +303,6 @@ final class NodeLanes implements Lanes {
                 .toList();
     }
 
-    /** If the removal fails in a partition, the next handshake starts it again. */
-    @Override
-    public void removeStaleData(List<PurgeProgress> elsewhere, Runnable done) {
-        AtomicInteger dropped = new AtomicInteger();
-        Runnable partitionDone = countdown(elsewhere.size(), () -> {
-            if (dropped.get() > 0) {
-                LOG.warn(
-                        "the data directory was restored from an old copy: deleted {} records that other replicas may"
-                                + " have purged; live ones are copied back",
-                        dropped.get());
-            }
-            done.run();
-        });
-        for (PurgeProgress progress : elsewhere) {
-            NodeLane lane = of(progress.partition());
-            lane.lane().execute(new StaleDataScan(lane.services(), lane.data().tombstones(), progress, records -> {
-                dropped.addAndGet(records);
-                partitionDone.run();
-            }));
-        }
-    }
-
     /** Drops what the lanes remember of the stored data, after the engine was rebuilt. */
     void reload(Runnable done) {
         Runnable laneDone = countdown(lanes.size(), done);
@@ -377,10 +354,13 @@ final class NodeLanes implements Lanes {
      * Starts delivering the hints and missed writes of a member that answers again. If it has lost its data, any hint may
      * be the last copy of a write: then those for all members are due.
      */
-    void returned(Peer member) {
+    void returned(PeerLink member) {
         int dataGeneration = member.dataGeneration();
         boolean hasLostData =
                 dataGeneration != Objects.requireNonNullElse(dataGenerations.put(member.id(), dataGeneration), 0);
+        if (member.isRolledBack()) {
+            onEach(lane -> lane.purge().invalidateProofs());
+        }
         (hasLostData ? List.of(links.routing().members()) : List.of(member)).forEach(this::handOffTo);
     }
 

@@ -164,7 +164,6 @@ final class ReplicaRequestHandler {
             caller.reject(Rejection.Reason.HINTS_FULL, "this node is joining or leaving the cluster");
             return;
         }
-        boolean couldDrop = services.recovery().mayDrop(key.partition());
         Runnable served = served(caller, key);
         Consumer<@Nullable StorageException> done = failure -> {
             if (caller.request() == 0) {
@@ -172,8 +171,7 @@ final class ReplicaRequestHandler {
             }
             if (failure == null) {
                 served.run();
-                boolean mayDrop = couldDrop || services.recovery().mayDrop(key.partition());
-                caller.reply(new PutReplicaResponse(mayDrop, role.isFallback()));
+                caller.reply(new PutReplicaResponse(role.isFallback()));
             } else {
                 caller.reject(failure);
             }

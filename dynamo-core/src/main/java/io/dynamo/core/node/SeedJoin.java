@@ -70,6 +70,9 @@ final class SeedJoin {
         }
         Member self = Objects.requireNonNull(state.member(settings.nodeId()));
         boolean isFounder = state.number() == 0 && self.directory() == Incarnation.tagOf(directory);
+        if (!isFounder) {
+            MetaKey.NEW_DIRECTORY.put(batch, new byte[0]);
+        }
         return RecoveryState.putUnknown(
                 batch, isFounder ? new BitSet() : state.ownedBy(settings.nodeId(), settings::replicasMax));
     }

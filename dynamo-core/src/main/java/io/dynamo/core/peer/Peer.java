@@ -133,11 +133,6 @@ public interface Peer {
         return false;
     }
 
-    /** Returns whether the peer copies data that its disk has lost, as of its last heartbeat; false if it has no disk. */
-    default boolean isRecoveringADisk() {
-        return false;
-    }
-
     /** Returns how many partitions the peer has yet to copy, as of its last heartbeat; 0 for this node itself. */
     default int copying() {
         return 0;

@@ -2,7 +2,6 @@ package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.RecoveryState.State;
-import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.NodeServices;
@@ -88,13 +87,6 @@ public final class DataLossDetector {
     /** Returns the partitions that this node owns, for some store. */
     public BitSet ownPartitions() {
         return services.ownedIn(state.get());
-    }
-
-    /** Once all members have accepted this node and none knows an earlier directory, no data was lost. */
-    public void decideIfAllLetUsIn(WriteBatch batch) {
-        if (notAcceptedBy().isEmpty()) {
-            StartupCheckpoint.acknowledged(recovery.putFirstStart(batch));
-        }
     }
 
     /**

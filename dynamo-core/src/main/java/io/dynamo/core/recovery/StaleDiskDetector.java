@@ -1,52 +1,82 @@
 package io.dynamo.core.recovery;
 
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.MetaKey;
+import io.dynamo.core.datadir.MetaStore;
+import io.dynamo.core.datadir.PurgeHistory;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StartupCheckpoint;
-import io.dynamo.core.link.Lanes;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.Handshake;
 import io.dynamo.core.wire.MembershipProtocol.HandshakeResponse.Verdict;
+import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out from the other members whether this node runs on an old copy of its data directory. Either a member has
- * seen a later state, or its purge history contains numbers that this disk must have stored. In both cases the node
- * must recover. In the second one it first deletes records that may have been purged everywhere else, and links to no
- * member before that.
+ * Finds out from the other members whether this node runs on a snapshot of its data directory (ADR 0033). If a member
+ * has seen a later state, the node recovers the missing writes. If the directory has also forgotten a committed purge,
+ * it may contain deleted values, and the node stops unless {@code storage.accept-snapshot} is set.
  *
  * <p>Confined to the control lane.
  */
 public final class StaleDiskDetector {
 
+    /** The verdict of a node that has to {@link #adoptOrRefuse} a member's purge numbers before it links. */
+    public static final Verdict LACKS_PURGES =
+            Verdict.refused("a new or restored data directory lacks the cluster's purge history");
+
+    /** Why a node on a refused snapshot has stopped. */
+    public static final String REFUSAL = "its data directory is a snapshot from before a purge of tombstones, and may"
+            + " contain deleted keys; its data is kept. Either start the node on an empty directory, but only if the other"
+            + " owners are intact; or set storage.accept-snapshot = true, which merges its data and may bring deleted keys back";
+
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeServices services;
-    private final Lanes lanes;
     private final RecoveryState recovery;
+    private final PurgeHistory purges;
     private final Supplier<BitSet> partitions;
     // Whether the node knows that it runs on an old copy; then the checkpoint is no longer sent.
     private boolean isKnown;
-    private boolean isRemoving;
+    private boolean isNew;
+    private boolean isAdopting;
 
-    public StaleDiskDetector(NodeServices services, Lanes lanes, Supplier<BitSet> partitions) {
+    /** Stops the node at once if an earlier process has refused the directory. */
+    public StaleDiskDetector(NodeServices services, Supplier<BitSet> partitions) {
         this.services = services;
-        this.lanes = lanes;
         this.recovery = services.recovery();
+        this.purges = services.purges();
         this.partitions = partitions;
+        this.isNew = services.meta().contains(MetaKey.NEW_DIRECTORY);
+        if (services.meta().contains(MetaKey.REFUSED_SNAPSHOT)) {
+            services.stopReason().set(REFUSAL);
+        }
+    }
+
+    /** Lifts a stored refusal before the node starts, if {@code storage.accept-snapshot} is set. */
+    public static CompletableFuture<Void> applySetting(NodeSettings settings, StorageEngine engine) {
+        if (!settings.acceptsSnapshot()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        LOG.warn(
+                "node {}: storage.accept-snapshot is set, so deleted keys may come back: remove it once all nodes are ready",
+                settings.nodeId());
+        return new MetaStore(engine).sync(MetaKey.REFUSED_SNAPSHOT.delete(new WriteBatch()));
+    }
+
+    /** Returns whether the node has stopped because its directory has forgotten a purge. Thread-safe. */
+    public boolean hasRefused() {
+        return services.stopReason().get().equals(REFUSAL);
     }
 
     /**
@@ -55,7 +85,6 @@ public final class StaleDiskDetector {
      * @param isLinked whether the receiver is linked; it knows the purge progress then
      */
     public Handshake.DirectoryState state(boolean isLinked) {
-
         long startedMillis = services.incarnations().startedMillis();
         long commits = services.engine().durableSequence();
         return new Handshake.DirectoryState(
@@ -66,22 +95,13 @@ public final class StaleDiskDetector {
                 commits,
                 recovery.wasRolledBack(),
                 isLinked,
-                isLinked ? List.of() : progress());
+                isLinked ? List.of() : purges.all());
     }
 
-    private List<PurgeProgress> progress() {
-        try {
-            return List.copyOf(PurgeProgress.stored(services.meta()));
-        } catch (StorageException e) {
-            LOG.warn("node {}: cannot read its purge progress, will try again: {}", services.id(), e.getMessage());
-            return List.of();
-        }
-    }
-
-    /** Handles the report of a member that has seen a later state; returns whether that is new. */
-    public boolean markRolledBack(String member, Verdict theirs) {
+    /** Handles the report of a member that has seen a later state. */
+    public void markRolledBack(String member, Verdict theirs) {
         if (isKnown) {
-            return false;
+            return;
         }
         isKnown = true;
         LOG.warn(
@@ -90,16 +110,26 @@ public final class StaleDiskDetector {
                 services.id(),
                 member,
                 theirs.reason());
+        WriteBatch batch = StartupCheckpoint.acknowledged(new WriteBatch());
+        // A snapshot of a new directory may be of any age. A new directory that has only lost the end of its log stays
+        // new.
+        if (!recovery.wasRolledBack()) {
+            markEstablished(batch);
+        }
         recovery.markRolledBack(partitions.get());
-        services.meta().sync(StartupCheckpoint.acknowledged(new WriteBatch()), () -> {}, this::logNotStored);
-        return true;
+        services.meta().sync(batch, () -> {}, this::logNotStored);
+    }
+
+    /** Records that the directory is no longer new: from now on, a purge that it lacks is one that it has forgotten. */
+    public void markEstablished(WriteBatch batch) {
+        if (isNew) {
+            isNew = false;
+            MetaKey.NEW_DIRECTORY.delete(batch);
+        }
     }
 
     private void logNotStored(StorageException failure) {
-        LOG.warn(
-                "node {}: could not store that its data directory is an old copy: {}",
-                services.id(),
-                failure.getMessage());
+        LOG.warn("node {}: could not store the state of its data directory: {}", services.id(), failure.getMessage());
     }
 
     /** Returns whether a heartbeat has its sender's purge progress, or does not need it. */
@@ -107,73 +137,64 @@ public final class StaleDiskDetector {
         return !handshake.state().isLinked() || member.isCompared(handshake.incarnationId());
     }
 
-    /**
-     * Compares the purge progress of a member with this node's own disk.
-     *
-     * @return null if it may be linked, otherwise the reason
-     * @throws StorageException if the disk cannot be read right now
-     */
-    @Nullable
-    public String problem(PeerLink member, Handshake handshake) {
-        if (member.isCompared(handshake.incarnationId())) {
-            return null;
-        }
+    /** Compares the purge numbers of a member with this node's, and decides whether the two may link. */
+    public Verdict judge(PeerLink member, Handshake handshake) {
         if (!hasProgress(member, handshake)) {
-            return "waiting for its purge progress";
+            return Verdict.refused("waiting for its purge progress");
         }
-        List<PurgeProgress> missing = missingPurges(handshake.state().progress());
-        if (missing.isEmpty()) {
-            member.compared(handshake.incarnationId());
-            return null;
+        List<PurgeProgress> theirs = handshake.state().progress();
+        theirs.forEach(one -> purges.noteCommit(one.partition(), one.committed()));
+        // Votes are adopted too, because their rounds may still commit.
+        boolean needsVotes = mayAdopt() && !member.isCompared(handshake.incarnationId());
+        if (lacks(theirs, needsVotes ? PurgeProgress::voted : PurgeProgress::committed)) {
+            return LACKS_PURGES;
         }
-        if (!isRemoving) {
-            isRemoving = true;
-            remove(missing, member);
+        // The member checks this too, but a round may have committed here since it did.
+        if (!handshake.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
+            return Verdict.refused(
+                    "the data directory of node " + member + " is new, or a snapshot from before a purge");
         }
-        return "node " + services.id() + " first takes over the cluster's purge history";
+        member.compared(handshake.incarnationId());
+        return Verdict.ACCEPTED;
     }
 
-    /** Deletes stale data once the rollback is on disk. Only its end resumes recovery, so it waits for no heartbeat. */
-    private void remove(List<PurgeProgress> missing, PeerLink member) {
-        // A new directory has no purge history, and nothing to delete. An old copy may have been reported before.
-        boolean isNews = !recovery.isAfterLoss();
-        if (!recovery.markRolledBackAndPause(partitions.get())) {
-            services.control().schedule(RETRY_NANOS, () -> remove(missing, member));
-            return;
-        }
-        if (isNews) {
-            LOG.warn(
-                    "node {}: data directory is older than the cluster's purge history ({} partitions, reported by"
-                            + " {}): deleting records that may have been purged",
-                    services.id(),
-                    missing.size(),
-                    member);
-        }
-        lanes.removeStaleData(missing, () -> services.control().execute(this::removed));
+    private boolean mayAdopt() {
+        return isNew || services.settings().acceptsSnapshot();
     }
 
-    private void removed() {
-        isRemoving = false;
-        recovery.resume();
+    private boolean lacks(List<PurgeProgress> theirs, ToLongFunction<PurgeProgress> round) {
+        return theirs.stream().anyMatch(one -> purges.of(one.partition()).voted() < round.applyAsLong(one));
     }
 
-    /**
-     * Returns the partitions in which this disk lacks purges that it had agreed to. If it is known to be an old copy,
-     * also returns those in which it lacks any vote.
-     */
-    private List<PurgeProgress> missingPurges(List<PurgeProgress> theirs) {
-        Map<Integer, Long> own = new TreeMap<>();
-        PurgeProgress.stored(services.meta()).forEach(one -> own.put(one.partition(), one.voted()));
-        // Memory starts empty, so it is never an old copy.
-        boolean isOld = recovery.state() == RecoveryState.State.ROLLED_BACK
-                && !services.engine().isInMemory();
-        List<PurgeProgress> missing = new ArrayList<>();
-        for (PurgeProgress one : theirs) {
-            long limit = isOld ? Math.max(one.voted(), one.ordered()) : one.ordered();
-            if (own.getOrDefault(one.partition(), 0L) < limit) {
-                missing.add(one);
+    /** Adopts the purge numbers of a member, or stops the node. The member's next answer retries an unfinished step. */
+    public void adoptOrRefuse(PeerLink member, Handshake handshake) {
+        boolean hasForgotten = !isNew && lacks(handshake.state().progress(), PurgeProgress::committed);
+        if (hasForgotten && !mayAdopt()) {
+            services.meta().sync(MetaKey.REFUSED_SNAPSHOT.put(new byte[0]), () -> {}, this::logNotStored);
+            services.stopReason().set(REFUSAL);
+        } else if (mayAdopt() && !isAdopting) {
+            if (hasForgotten && !recovery.wasRolledBack()) {
+                recovery.markRolledBack(partitions.get());
+            }
+            // The rollback is stored first: after a crash, the adopted numbers would hide it.
+            if (recovery.isStored()) {
+                adopt(handshake.state().progress(), () -> member.compared(handshake.incarnationId()));
             }
         }
-        return missing;
+    }
+
+    private void adopt(List<PurgeProgress> theirs, Runnable adopted) {
+        isAdopting = true;
+        WriteBatch batch = new WriteBatch();
+        theirs.forEach(one -> purges.putAdopted(one, batch));
+        Runnable stored = () -> {
+            isAdopting = false;
+            theirs.forEach(purges::raise);
+            adopted.run();
+        };
+        services.meta().sync(batch, stored, failure -> {
+            isAdopting = false;
+            logNotStored(failure);
+        });
     }
 }

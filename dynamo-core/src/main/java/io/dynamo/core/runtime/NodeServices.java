@@ -4,6 +4,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.datadir.Floor;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.datadir.MetaStore;
+import io.dynamo.core.datadir.PurgeHistory;
 import io.dynamo.core.datadir.RecoveryState;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.events.EventSink;
@@ -26,6 +27,7 @@ public record NodeServices(
         RecoveryState recovery,
         StoreDefinitions stores,
         Floor floor,
+        PurgeHistory purges,
         NodeStats stats,
         EventSink events,
         StopReason stopReason,
@@ -47,6 +49,7 @@ public record NodeServices(
                 new RecoveryState(runtime, engine),
                 new StoreDefinitions(settings, runtime, new MetaStore(engine)),
                 new Floor(settings.requests(), runtime, new MetaStore(engine)),
+                new PurgeHistory(new MetaStore(engine)),
                 new NodeStats(),
                 new EventSink(settings.nodeId(), runtime),
                 stopReason,

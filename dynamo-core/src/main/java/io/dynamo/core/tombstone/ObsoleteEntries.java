@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ObsoleteEntries {
 
     private final PurgePolicy policy;
-    private final PerPartition<Map<StoredKey, CausalContext>> pruned = new PerPartition<>();
+    private PerPartition<Map<StoredKey, CausalContext>> pruned = new PerPartition<>();
 
     ObsoleteEntries(PurgePolicy policy) {
         this.policy = policy;
@@ -67,6 +67,11 @@ final class ObsoleteEntries {
      */
     void pruned(int partition, Map<StoredKey, CausalContext> batch) {
         pruned.put(partition, batch);
+    }
+
+    /** Stops removing recently pruned entries from received records and contexts. */
+    void forgetPruned() {
+        pruned = new PerPartition<>();
     }
 
     /** Returns the entries of a key that were pruned in the last batch. */

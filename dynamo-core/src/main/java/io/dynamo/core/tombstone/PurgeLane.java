@@ -122,6 +122,15 @@ public final class PurgeLane implements PartitionListener {
         return blocked;
     }
 
+    /**
+     * Forgets what recent rounds have proved, because a member has returned on an old disk, which may hold older
+     * versions. Rounds that have not committed here remove nothing, and pruned entries may be needed again.
+     */
+    public void invalidateProofs() {
+        handler.forgetRounds();
+        tombstones.forgetPruned();
+    }
+
     /** Abandons running rounds. They are repeated after the next start. */
     public void close() {
         isClosed = true;
@@ -213,13 +222,10 @@ public final class PurgeLane implements PartitionListener {
         return services.routing().ownRank(partition) == 0;
     }
 
-    /**
-     * Returns the members that are not linked, or recover a disk. The latter would take a round that they miss for one that
-     * their disk has forgotten, and delete writes that they have acknowledged since (ADR 0033).
-     */
+    /** Returns the members that are not linked. */
     private List<String> unavailable(int partition) {
         return Arrays.stream(services.routing().preferenceList(partition))
-                .filter(peer -> !peer.isLinked() || peer.isRecoveringADisk())
+                .filter(peer -> !peer.isLinked())
                 .map(Peer::id)
                 .toList();
     }
@@ -232,8 +238,6 @@ public final class PurgeLane implements PartitionListener {
     /** Returns a page of {@link Tombstones#due}; an empty one if the storage cannot be read. */
     Tombstones.Page due(int partition, long nowMillis, @Nullable Due after, int most) {
         try {
-            // Read here, so that starting a round needs no storage.
-            epochs.merge(partition, tombstones.epoch(partition), Math::max);
             return tombstones.due(partition, nowMillis, after, most);
         } catch (StorageException e) {
             LOG.warn("cannot look for tombstones to purge in partition {}, will retry: {}", partition, e.getMessage());
@@ -244,6 +248,7 @@ public final class PurgeLane implements PartitionListener {
     /** Starts a {@link PurgeRound}; {@code done} receives the members that did not agree to all of the batch. */
     void startRound(List<Candidate> batch, Runnable waiting, Consumer<List<String>> done) {
         int partition = batch.get(0).key().partition();
+        epochs.merge(partition, tombstones.epoch(partition), Math::max);
         long epoch = epochs.merge(partition, 1L, Long::sum);
         rounds++;
         new PurgeRound(this, batch, epoch, services.routing().preferenceList(partition), waiting, ended -> {

@@ -165,6 +165,11 @@ final class PurgeRequestHandler {
                 failure -> done.accept(failure == null ? new PurgeResponse(request.epoch(), agreed) : null));
     }
 
+    /** Withdraws from all running rounds, as a restart does. */
+    void forgetRounds() {
+        watches.clear();
+    }
+
     private Watch watch(Round round) {
         services.lane().schedule(WATCH_WAITS * PurgeRound.waitNanos(services), () -> watches.remove(round));
         return new Watch(services.runtime().nanoTime(), tombstones.hints(), new LinkedHashMap<>());
@@ -213,11 +218,11 @@ final class PurgeRequestHandler {
                 services.stats().pruned();
             }
         }
+        tombstones.committed(partition, request.epoch());
         PurgeResponse answer = new PurgeResponse(tombstones.epoch(partition), agreed);
         if (isRepeated || agreed.isEmpty()) {
             done.accept(answer);
         } else {
-            tombstones.committed(partition, request.epoch());
             tombstones.rememberRemoved(
                     partition,
                     agreed.stream().map(items::get).toList(),

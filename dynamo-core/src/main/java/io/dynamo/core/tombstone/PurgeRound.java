@@ -165,8 +165,9 @@ final class PurgeRound {
             if (items.isEmpty()) {
                 end(epoch);
             } else {
+                // All members learn of the commit, so that any of them can recognize a snapshot.
                 // An owner that misses the commit learns of it by anti-entropy.
-                poll(Step.COMMIT, owners(), TRIES, ordered -> end(epoch));
+                poll(Step.COMMIT, List.of(list), TRIES, ordered -> end(epoch));
             }
         });
     }

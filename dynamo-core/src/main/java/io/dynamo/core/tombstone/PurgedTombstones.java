@@ -2,13 +2,11 @@ package io.dynamo.core.tombstone;
 
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
-import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,42 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class PurgedTombstones {
 
     private final MetaStore meta;
-    private final PerPartition<Long> epochs = new PerPartition<>();
-    private final PerPartition<Long> committed = new PerPartition<>();
     private final PerPartition<Map<StoredKey, Digest>> purged = new PerPartition<>();
 
     PurgedTombstones(MetaStore meta) {
         this.meta = meta;
-    }
-
-    /**
-     * Returns the number of the last purge round of a partition that this node has answered.
-     *
-     * @throws StorageException if the storage cannot be read
-     */
-    long epoch(int partition) {
-        Long known = epochs.get(partition);
-        if (known == null) {
-            byte[] stored = meta.get(MetaKey.PURGE_VOTED.of(partition));
-            known = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
-            epochs.put(partition, known);
-        }
-        return known;
-    }
-
-    /** Stores the number of a purge round. Numbers are never reused, even if the batch fails. */
-    void raiseTo(int partition, long epoch, long untilMillis, CommitBatch batch) {
-        long raised = Math.max(epoch(partition), epoch);
-        epochs.put(partition, raised);
-        PurgeProgress.voted(partition, raised, untilMillis, batch.writes());
-    }
-
-    /** Stores the highest number of a committed round: rounds overlap, and may end in any order. */
-    void committed(int partition, long epoch, CommitBatch batch) {
-        Long known = committed.get(partition);
-        long highest = known == null ? epoch : Math.max(known, epoch);
-        committed.put(partition, highest);
-        PurgeProgress.ordered(partition, highest, batch.writes());
     }
 
     /** Returns whether the record with this digest was purged here. */

@@ -1,6 +1,7 @@
 package io.dynamo.core.tombstone;
 
 import io.dynamo.api.inspect.NodeEvent.TombstoneRemoved;
+import io.dynamo.core.datadir.PurgeHistory;
 import io.dynamo.core.datadir.PurgeProgress;
 import io.dynamo.core.events.EventSink;
 import io.dynamo.core.merkle.Digest;
@@ -44,7 +45,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     private final DueQueue queue;
     private final PurgedTombstones purgedTombstones;
     private final ObsoleteEntries obsoleteEntries;
-    private final long minAgeMillis;
+    private final PurgeHistory history;
     // The number of the latest hint, by the hash of its key. Keys that share a slot only delay each other's purge.
     private final long[] latestHints = new long[HINT_SLOTS];
     private long hints;
@@ -58,9 +59,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         this.queue = new DueQueue(engine, StoredKey.Queue.PURGE);
         this.purgedTombstones = new PurgedTombstones(node.meta());
         this.obsoleteEntries = new ObsoleteEntries(policy);
-        // A timestamp may be ahead of its writer's clock by clock.skew-max.
-        this.minAgeMillis =
-                policy.millis() - node.settings().requests().clockSkewMax().toMillis();
+        this.history = node.purges();
     }
 
     /** Moves the entry of a record in the purge queue, and notes a hint. */
@@ -91,6 +90,10 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
     @Override
     public CausalContext withoutPruned(StoredKey key, CausalContext seen) {
         return replica.owns(key) ? obsoleteEntries.without(key, seen) : seen;
+    }
+
+    void forgetPruned() {
+        obsoleteEntries.forgetPruned();
     }
 
     /**
@@ -206,23 +209,23 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         return !replica.isStaged(key) && record.digest(key).equals(candidate.digest()) && isDue(key, record);
     }
 
-    /**
-     * Returns the number of the last purge round of a partition that this node has answered; 0 if there was none.
-     *
-     * @throws StorageException if the storage cannot be read
-     */
+    /** Returns the number of the last purge round of a partition that this node has answered; 0 if there was none. */
     public long epoch(int partition) {
-        return purgedTombstones.epoch(partition);
+        return history.of(partition).voted();
     }
 
     /**
      * Stores the number of a purge round with sync, and with it all earlier writes. The answer may be sent only after
-     * that: it must stay true after a crash.
+     * that: it must stay true after a crash. Numbers are never reused, even if the write fails.
      *
      * @param done receives null or the failure
      */
     public void sync(int partition, long epoch, Consumer<@Nullable StorageException> done) {
-        store(partition, epoch, runtime.wallMillis() - minAgeMillis, done);
+        CommitBatch batch = replica.batch();
+        history.raise(new PurgeProgress(partition, epoch, 0));
+        history.put(partition, batch.writes());
+        batch.raiseTo(Durability.SYNC);
+        batch.await(done);
     }
 
     /**
@@ -239,23 +242,6 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
             }
         }
         sync(partition, epoch, done);
-    }
-
-    /** Stores another member's last round in the same way, with its time, unless this node has answered a later one. */
-    void takeOver(PurgeProgress theirs, Consumer<@Nullable StorageException> done) {
-        long epoch = Math.max(theirs.voted(), theirs.ordered());
-        if (epoch(theirs.partition()) > epoch) {
-            sync(theirs.partition(), epoch, done);
-        } else {
-            store(theirs.partition(), epoch, theirs.untilMillis(), done);
-        }
-    }
-
-    private void store(int partition, long epoch, long untilMillis, Consumer<@Nullable StorageException> done) {
-        CommitBatch batch = replica.batch();
-        purgedTombstones.raiseTo(partition, epoch, untilMillis, batch);
-        batch.raiseTo(Durability.SYNC);
-        batch.await(done);
     }
 
     /**
@@ -296,7 +282,8 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * is an old copy.
      */
     public void committed(int partition, long epoch) {
-        purgedTombstones.committed(partition, epoch, replica.batch());
+        history.noteCommit(partition, epoch);
+        history.put(partition, replica.batch().writes());
     }
 
     /**

@@ -14,7 +14,7 @@
  *   ▼
  * CONFIRM   no member has restarted or stored a hint for the key meanwhile
  *   ▼
- * COMMIT    each owner deletes the record, if it is unchanged
+ * COMMIT    each owner deletes the record, if it is unchanged; each member stores the number of the round
  * </pre>
  *
  * <p>If a member does not agree, the round ends, and the tombstone stays until a later one. So a member that is down

@@ -23,7 +23,7 @@ public final class PurgeProtocol {
             QUIESCE,
             /** Asks all members: was no hint stored since the previous step? */
             CONFIRM,
-            /** Orders the owners: purge the record, unless it has changed since you agreed. */
+            /** Announces the commit to all members. Each owner purges the record, unless it has changed since. */
             COMMIT
         }
 

@@ -84,11 +84,9 @@ public final class ReplicaProtocol {
     /**
      * Acknowledges that the versions are merged and as durable as requested.
      *
-     * @param mayDrop whether the replica recovers from an old copy of its data directory and may still delete old records;
-     *     the sender of a hint must keep the hint then
      * @param isHint whether they are stored as a hint; one request may ask an owner for a record, and then for a hint
      */
-    public record PutReplicaResponse(boolean mayDrop, boolean isHint) implements Message.Response {}
+    public record PutReplicaResponse(boolean isHint) implements Message.Response {}
 
     /**
      * Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5).

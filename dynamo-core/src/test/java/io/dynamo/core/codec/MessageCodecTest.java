@@ -136,7 +136,7 @@ class MessageCodecTest {
                 new GetReplicaResponse(SET),
                 new GetReplicaResponse(VersionSet.EMPTY),
                 new PutReplicaRequest("carts", KEY, SET, true),
-                new PutReplicaResponse(true, true),
+                new PutReplicaResponse(true),
                 new CoordinatePutResponse(
                         CoordinatePutResponse.Failure.NONE,
                         "",
@@ -332,7 +332,7 @@ class MessageCodecTest {
                 400,
                 true,
                 false,
-                List.of(new PurgeProgress(3, 9, 1_650_000_000_000L, 8), new PurgeProgress(300, 1, 0, 0)));
+                List.of(new PurgeProgress(3, 9, 8), new PurgeProgress(300, 1, 0)));
         return List.of(
                 new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302),
                 withState(told),

@@ -126,6 +126,6 @@ public final class FakePeer implements Peer {
     /** Returns the answer to the last write that it has received. */
     PutReplicaResponse acknowledgement() {
         return new PutReplicaResponse(
-                false, last() instanceof PutReplicaRequest put && !put.hintFor().isEmpty());
+                last() instanceof PutReplicaRequest put && !put.hintFor().isEmpty());
     }
 }

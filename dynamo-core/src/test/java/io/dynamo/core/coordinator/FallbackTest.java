@@ -167,7 +167,7 @@ class FallbackTest {
         runtime.advance(2 * SECOND);
         for (FakePeer owner : List.of(a, b)) {
             assertThat(owner.last()).isInstanceOf(PutReplicaRequest.class);
-            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false, false)));
+            lane.execute(() -> home.requests.onResponse(owner, owner.lastId, new PutReplicaResponse(false)));
         }
         runtime.advance(10 * SECOND);
         runtime.advance(10 * SECOND);

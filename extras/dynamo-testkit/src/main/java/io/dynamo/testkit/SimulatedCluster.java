@@ -141,9 +141,20 @@ public final class SimulatedCluster {
     /**
      * Cuts the power of a node and replaces its disk by the older copy, if there is one. The storage engine cannot
      * detect this. The node may already be down, and stays down.
+     *
+     * <p>If tombstones were purged since the copy was made, the node refuses to serve. Then either {@link #wipe} it, or
+     * restart it after {@link #acceptSnapshot}.
      */
     public void putBackCopy(String id) {
         cluster.putBackCopy(id);
+    }
+
+    /**
+     * Adds {@code storage.accept-snapshot = true} to the settings of one node, or removes that addition. The change takes
+     * effect at the node's next start.
+     */
+    public void acceptSnapshot(String id, boolean accepts) {
+        cluster.acceptSnapshot(id, accepts);
     }
 
     /** Stops a node cleanly: pending requests end first. Does nothing if the node is down or still starting. */

@@ -50,5 +50,19 @@ final class RecoveryBugs {
                     .in("DirectoryHighWaterMarks", "known == null", "true")
                     .breaks("I1", "I5", "I6")
                     .inProfile("returns")
-                    .failsTest("RestoredDirectoryTest", "restoredCopy_isDetectedByPeers_andRecovers"));
+                    .failsTest("RestoredDirectoryTest", "restoredCopy_isDetectedByPeers_andRecovers"),
+            PlantedBug.named("a snapshot that has forgotten a purge is merged without consent")
+                    .in("StaleDiskDetector", "return isNew || services.settings().acceptsSnapshot();", "return true;")
+                    .breaks("I5")
+                    .inProfile("swarm")
+                    .failsTest("SnapshotTest", "snapshot_refusesToServe_andDeletesNothing"),
+            PlantedBug.named("an accepted snapshot loses its records")
+                    .in(
+                            "StaleDiskDetector",
+                            "MetaKey.REFUSED_SNAPSHOT.delete(new WriteBatch())",
+                            "MetaKey.REFUSED_SNAPSHOT.delete(new WriteBatch())"
+                                    + ".deleteRange(io.dynamo.spi.KeySpace.RECORDS, new byte[1], new byte[] {-1})")
+                    .breaks("I1", "I4", "I6")
+                    .inProfile("swarm")
+                    .failsTest("SnapshotTest", "twoSnapshots_thatAreDetectedLate_keepTheWritesThatTheyAcknowledged"));
 }

@@ -8,19 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
-import io.dynamo.core.datadir.PurgeProgress;
-import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.proto.RecoveryProgress;
 import io.dynamo.spi.KeySpace;
-import io.dynamo.spi.WriteBatch;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A node on an old copy of its data directory detects the rollback, and serves reads again after recovery. */
@@ -75,29 +68,6 @@ class RestoredDirectoryTest {
             cluster.network.heal();
             catchUp(cluster, "a");
             assertThat(alone(cluster, "a", "k")).containsExactly("one");
-        }
-    }
-
-    /** The node answers a later purge round before it hears again from the member that reported a missing one. */
-    @Test
-    void recovery_resumes_evenIfOnlyOneHeartbeatShowsAMissingPurge() {
-        try (TestCluster cluster = TestCluster.of(3, FEW)) {
-            WriteBatch purged = new WriteBatch();
-            PurgeProgress.voted(0, 1, 0, purged);
-            PurgeProgress.ordered(0, 1, purged);
-            cluster.engine("b").prepare(purged);
-            cluster.engine("c").prepare(purged);
-            TestEngine slow = cluster.engine("a");
-            slow.holdsWrites = true;
-            restartOn(cluster, "b", cluster.engine("b"));
-            cluster.time.run(TestCluster.SECOND);
-            assertThat(recoveryProgress(cluster, "a")).isPresent();
-
-            slow.prepare(purged);
-            slow.holdsWrites = false;
-            slow.releaseWrites();
-
-            catchUp(cluster, "a");
         }
     }
 
@@ -231,9 +201,8 @@ class RestoredDirectoryTest {
         }
     }
 
-    /** The node may still drop the write, along with all data as old as the purged records. */
     @Test
-    void hintsForARolledBackNode_areKeptUntilItHasRecovered() {
+    void hintsForARolledBackNode_areDeliveredWhileItRecovers() {
         try (TestCluster cluster = TestCluster.of(4, FEW)) {
             String key = cluster.keyNotOn("d", 3);
             TestEngine older = cluster.engine("a").copy();
@@ -250,79 +219,7 @@ class RestoredDirectoryTest {
 
             assertThat(recoveryProgress(cluster, "a")).isPresent();
             assertThat(older.entries(KeySpace.RECORDS)).as("was handed over").isNotEmpty();
-            assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(1);
-            cluster.network.heal();
-            catchUp(cluster, "a");
-            cluster.time.run(TestCluster.SECOND.multipliedBy(10));
             assertThat(cluster.engine("d").entries(KeySpace.HINTS)).isEmpty();
-        }
-    }
-
-    static int partition(String key) {
-        return Ring.partition(Ring.position(key.getBytes(StandardCharsets.UTF_8)), 8);
-    }
-
-    /** An owner of one partition may be down for long; hints for the node's other partitions need not wait for it. */
-    @Test
-    void laggingPartition_blocksNoOther() {
-        try (TestCluster cluster = TestCluster.of(4, FEW)) {
-            TestEngine older = cluster.engine("a").copy();
-            older.detectedRollback = "3 synced changes are missing";
-            cluster.kill("a");
-            cluster.noticeSilence();
-            SortedMap<Integer, Integer> written = new TreeMap<>();
-            for (int i = 0; i < 200; i++) {
-                String key = "x" + i;
-                if (!cluster.preferenceList(key).subList(0, 3).contains("d")) {
-                    cluster.text("b").put(key, "v", Context.none(), Option.w(3));
-                    written.merge(partition(key), 1, Integer::sum);
-                }
-            }
-            int lagging = written.firstKey();
-            assertThat(written).hasSizeGreaterThan(1);
-            assertThat(written.get(lagging)).as("more than go at once").isGreaterThan(16);
-            cluster.network.lose(message ->
-                    message.message() instanceof CompareTreesRequest compare && compare.partition() == lagging);
-            cluster.changeEngine("a", older);
-            cluster.start("a");
-            cluster.link();
-            cluster.time.run(TestCluster.SECOND.multipliedBy(30));
-
-            assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))
-                    .hasValue(1);
-            assertThat(cluster.engine("d").entries(KeySpace.HINTS)).hasSize(written.get(lagging));
-            cluster.network.heal();
-            catchUp(cluster, "a");
-            cluster.time.run(TestCluster.SECOND.multipliedBy(10));
-            assertThat(cluster.engine("d").entries(KeySpace.HINTS)).isEmpty();
-        }
-    }
-
-    /** The hints in a restored copy are as outdated as its records. */
-    @Test
-    void copyOfAFallback_dropsItsHints() {
-        try (TestCluster cluster = TestCluster.of(
-                4, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s", "session.lifetime", "1m")) {
-            String key = cluster.keyNotOn("d", 3);
-            cluster.kill("a");
-            cluster.noticeSilence();
-            Context seen =
-                    cluster.text("b").put(key, "v", Context.none(), Option.w(3)).context();
-            TestEngine copy = cluster.engine("d").copy();
-            cluster.start("a");
-            cluster.link();
-            cluster.time.run(TestCluster.SECOND.multipliedBy(5));
-            cluster.text("b").delete(key, seen, Option.w(3));
-            cluster.time.run(Duration.ofMinutes(5));
-            assertThat(cluster.held("a", key).isEmpty()).isTrue();
-            restartOn(cluster, "d", copy);
-            cluster.link();
-            cluster.time.run(TestCluster.SECOND.multipliedBy(10));
-
-            assertThat(cluster.engine("d").entries(KeySpace.HINTS)).isEmpty();
-            for (String id : List.of("a", "b", "c")) {
-                assertThat(alone(cluster, id, key)).as(id).isEmpty();
-            }
         }
     }
 }

@@ -138,7 +138,7 @@ class GrowingTest extends GrowingCluster {
         disk.copy(original.disk);
         SimulatedMachine copy = new SimulatedMachine(elsewhere, disk, original.clock);
         copy.runs = original.runs;
-        NodeSettings own = SimulatedSettings.of(elsewhere, SimulationProfile.calm());
+        NodeSettings own = SimulatedSettings.of(elsewhere, SimulationProfile.calm(), false);
         copy.start(
                 cluster,
                 new SimulationProfile.Shape(4, 3, 2, 2, 4, true, 0.1),

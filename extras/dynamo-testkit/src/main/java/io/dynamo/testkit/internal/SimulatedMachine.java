@@ -34,6 +34,8 @@ public final class SimulatedMachine {
     public boolean showsOlder;
     // The node started from an old copy of its disk, and no other member has accepted it yet.
     boolean isOpening;
+    // The node starts with storage.accept-snapshot.
+    public boolean acceptsSnapshot;
 
     public @Nullable Run run;
 
@@ -113,7 +115,9 @@ public final class SimulatedMachine {
     public @Nullable EmbeddedNode open(int others) {
         EmbeddedNode node = node();
         if (isOpening && node != null) {
-            isOpening = others > 0 && node.health().missing().size() == others;
+            isOpening = others > 0
+                    && node.health().live()
+                    && node.health().missing().size() == others;
         }
         return isOpening ? null : node;
     }

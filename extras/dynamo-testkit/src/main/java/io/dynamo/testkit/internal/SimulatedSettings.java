@@ -69,7 +69,7 @@ public final class SimulatedSettings {
         return Math.max(PARTITIONS, shape.nodes());
     }
 
-    public static NodeSettings of(NodeSettings.Member self, SimulationProfile profile) {
+    public static NodeSettings of(NodeSettings.Member self, SimulationProfile profile, boolean acceptsSnapshot) {
         SimulationProfile.Shape shape = profile.shape();
         Optional<Duration> purgeEvery =
                 Optional.of(profile.bounds().purgeEvery()).filter(every -> !every.isZero());
@@ -110,7 +110,8 @@ public final class SimulatedSettings {
                         purgeEvery,
                         Optional.of(profile.bounds().pruneThreshold()).filter(entries -> entries > 0)),
                 store(profile, StoreMode.UNDECIDED),
-                stores(profile));
+                stores(profile),
+                acceptsSnapshot);
     }
 
     public static Duration idTtl(SimulationProfile.Bounds bounds) {

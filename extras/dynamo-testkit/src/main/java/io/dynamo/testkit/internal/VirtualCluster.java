@@ -9,6 +9,7 @@ import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.node.Founders;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
@@ -135,9 +136,10 @@ public final class VirtualCluster {
         network.place(machine.port(), machine.member.zone());
         NodeSettings own;
         if (config == null) {
-            own = SimulatedSettings.of(machine.member, profile);
+            own = SimulatedSettings.of(machine.member, profile, machine.acceptsSnapshot);
         } else {
-            LoadedConfig loaded = SettingsReader.read(config.with("node.id", machine.member.id()));
+            DynamoConfig given = machine.acceptsSnapshot ? config.with("storage.accept-snapshot", true) : config;
+            LoadedConfig loaded = SettingsReader.read(given.with("node.id", machine.member.id()));
             own = loaded.require(List.of());
             machine.disk.waitingMax = Integer.MAX_VALUE;
             if (loaded.storage().name().equals("memory")) {
@@ -275,6 +277,16 @@ public final class VirtualCluster {
         lose(id, VirtualDisk::putBackCopy);
         machine(id).isOpening = true;
         machine(id).showsOlder = true;
+    }
+
+    public void acceptSnapshot(String id, boolean accepts) {
+        machine(id).acceptsSnapshot = accepts;
+    }
+
+    /** Returns whether a node's process runs, but has stopped serving because its directory has forgotten a purge. */
+    public boolean hasRefusedSnapshot(String id) {
+        NodeCore core = core(id);
+        return core != null && core.services().stopReason().get().equals(StaleDiskDetector.REFUSAL);
     }
 
     public void stop(String id) {
