@@ -40,7 +40,8 @@ public final class Option {
     }
 
     /**
-     * Sets how many of the R answers must come from primaries: the owners of the key, not fallbacks.
+     * Sets how many of the R answers must come from primaries: the owners of the key, not fallbacks. An operation that
+     * needs an owner, such as {@link Store#delete(String, Option...)}, requires at least one.
      *
      * @param replicas the number, 0 to N
      */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param r the answers that a read needs
  * @param pr how many of them must come from primaries
+ * @param needsOwner whether {@code pr} is at least 1, however it was set
  * @param askAll whether a read asks all N replicas at once
  * @param session the versions that a read must include; {@link Context#none()} without a session
  * @param after the key after which a scan begins; empty to begin at the start
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record RequestOptions(
         @Nullable Integer r,
         @Nullable Integer pr,
+        boolean needsOwner,
         boolean askAll,
         Context session,
         String after,
@@ -129,14 +131,24 @@ public record RequestOptions(
 
     /** {@return the same options with neither timeout set} */
     public RequestOptions withoutTimeouts() {
-        return timeout == null && timeoutAtMost == null
-                ? this
-                : new RequestOptions(
-                        r, pr, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
+        return new RequestOptions(
+                r, pr, needsOwner, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
     }
 
     /** {@return an option that sets several options at once} It passes a remote client's options to a typed store. */
     public static Option asOption(Consumer<Builder> setter) {
+        return new Option(setter);
+    }
+
+    /**
+     * {@return the given options as one, for an operation that must not mistake an unreachable key for a missing one} Its
+     * read fails unless an owner of the key answers (ADR 0022). A higher {@code pr} still applies.
+     */
+    public static Option needingOwner(Option... options) {
+        Consumer<Builder> setter = Builder::needsOwner;
+        for (Option option : Objects.requireNonNull(options, "options")) {
+            setter = setter.andThen(Objects.requireNonNull(option, "options").setter);
+        }
         return new Option(setter);
     }
 
@@ -160,6 +172,7 @@ public record RequestOptions(
         private final @Nullable Verb verb;
         private @Nullable Integer r;
         private @Nullable Integer pr;
+        private boolean needsOwner;
         private boolean askAll;
         private Context session = Context.none();
         private String after = "";
@@ -193,6 +206,12 @@ public record RequestOptions(
         /** Implements {@link Option#pr}. */
         public Builder pr(int replicas) {
             pr = replicas;
+            return checkApplies("pr");
+        }
+
+        /** Implements {@link RequestOptions#needingOwner}. */
+        public Builder needsOwner() {
+            needsOwner = true;
             return checkApplies("pr");
         }
 
@@ -294,7 +313,21 @@ public record RequestOptions(
         /** {@return the options that were set} */
         public RequestOptions build() {
             return new RequestOptions(
-                    r, pr, askAll, session, after, w, pw, durable, expiry, id, timeout, timeoutAtMost, restored, trace);
+                    r,
+                    pr,
+                    needsOwner,
+                    askAll,
+                    session,
+                    after,
+                    w,
+                    pw,
+                    durable,
+                    expiry,
+                    id,
+                    timeout,
+                    timeoutAtMost,
+                    restored,
+                    trace);
         }
 
         private Builder checkApplies(String option) {

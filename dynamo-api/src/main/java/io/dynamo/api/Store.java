@@ -33,7 +33,8 @@ public interface Store<V> {
 
     /**
      * Writes a key and replaces its current value, as a map does: reads the key's context, and writes with it. A
-     * concurrent write through another node survives as a sibling.
+     * concurrent write through another node survives as a sibling. So does the old value if no owner of the key is
+     * reachable.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param value the new value, encoded to at most the configured {@code limits.value}
@@ -59,6 +60,9 @@ public interface Store<V> {
      * timeouts aside, share one read and one write. So the function may see changes that are not written yet. Each update
      * has its own result, outcome and write id.
      *
+     * <p>An update stays available while no owner of the key is reachable. The function then sees only what the fallbacks
+     * have, usually a missing key, and can delete no more than that. With {@code Option.pr(1)} the update fails instead.
+     *
      * <p>The value keeps its time of expiry unless an option sets another; merged siblings keep the latest. Nothing is
      * written if the function changes nothing, there are no siblings, and the replicas that answered agree.
      *
@@ -76,7 +80,12 @@ public interface Store<V> {
      * Deletes the current value: reads the key's context, and deletes with it. A concurrent write survives. If the
      * value is a {@link io.dynamo.api.document.Document}, only the changes made by the concurrent update survive.
      *
+     * <p>The read needs an answer from an owner of the key, except in an {@code lww} store. A write that the answering
+     * owners lack counts as concurrent, which cannot happen to an acknowledged write if {@code pr + pw > N}.
+     *
      * @param key 1 byte to 1 KiB as UTF-8
+     * @throws QuorumException if too few replicas answer. If no owner answers the read, the outcome is {@link
+     *     Outcome#NOT_APPLIED}, unless this call retries an earlier attempt
      */
     WriteResult delete(String key, Option... options);
 

@@ -36,7 +36,7 @@ public final class Remains {
         return merge(Stream.concat(read.values().stream().map(Sibling::value), Stream.ofNullable(read.remains())));
     }
 
-    private static Optional<Document> decode(byte[] value) {
+    static Optional<Document> decode(byte[] value) {
         try {
             return Optional.of(value).filter(Document::isEncoded).map(Document.CODEC::decode);
         } catch (IllegalArgumentException e) {

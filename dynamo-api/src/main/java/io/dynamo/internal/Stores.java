@@ -26,6 +26,9 @@ public final class Stores {
     /** The codec that a restore uses for documents. The application may have the same store open with another codec. */
     public static final Codec<Document> RESTORED_DOCUMENTS = Codec.of(Document.CODEC::encode, Document.CODEC::decode);
 
+    private static final Codec<Document> LENIENT_DOCUMENTS =
+            Codec.of(Document.CODEC::encode, bytes -> Remains.decode(bytes).orElse(Document.EMPTY));
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     // The low bits of a write id are a counter, so that recent writes use different slots in the replicas' tables.
     private static final long COUNTED_BITS = (1 << 14) - 1;
@@ -124,6 +127,11 @@ public final class Stores {
     /** Returns a view of a store for a bulk job, or the store itself; see {@link ByteStore#batched}. */
     public static <V> Store<V> batched(Store<V> store) {
         return store instanceof TypedStore<V> typed ? typed.batched() : store;
+    }
+
+    /** Returns a view of a store that reads any other bytes as an empty document, so that an update replaces them. */
+    public static Store<Document> lenient(Store<Document> store) {
+        return store instanceof TypedStore<Document> typed ? typed.withCodec(LENIENT_DOCUMENTS) : store;
     }
 
     /** Returns whether a document is settled or stamped later than the cluster time that a read reported. */

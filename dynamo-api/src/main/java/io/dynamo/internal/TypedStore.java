@@ -62,21 +62,26 @@ final class TypedStore<V> implements Store<V> {
         this.steps = stores.runtime.callbacks();
     }
 
-    private TypedStore(TypedStore<V> plain, ByteStore batched) {
+    /** Creates a view, whose updates are ordered with those of {@code plain}. */
+    private TypedStore(TypedStore<V> plain, ByteStore bytes, Codec<V> codec, Executor steps) {
         this.stores = plain.stores;
-        this.bytes = batched;
+        this.bytes = bytes;
         this.name = plain.name;
-        this.codec = plain.codec;
+        this.codec = codec;
         this.reconciler = plain.reconciler;
         this.documents = plain.documents;
         this.queue = plain.queue;
-        this.steps = Operation.IN_BATCH;
+        this.steps = steps;
     }
 
     /** Returns this store on {@link ByteStore#batched}, or itself if that gains nothing or crowds out others. */
     TypedStore<V> batched() {
         ByteStore batched = stores.limit.canSpare(Bulk.WIDE_WINDOW_MAX) ? bytes.batched() : bytes;
-        return batched == bytes ? this : new TypedStore<>(this, batched);
+        return batched == bytes ? this : new TypedStore<>(this, batched, codec, Operation.IN_BATCH);
+    }
+
+    TypedStore<V> withCodec(Codec<V> other) {
+        return new TypedStore<>(this, bytes, other, steps);
     }
 
     /** Begins a put without a context, and reports the size of its value before it returns. */
@@ -236,7 +241,10 @@ final class TypedStore<V> implements Store<V> {
 
     private Call<WriteResult> replace(String key, @Nullable V value, byte @Nullable [] encoded, Option... options) {
         Verb verb = value == null ? Verb.REMOVE : Verb.REPLACE;
-        QueuedOperation<WriteResult> replace = new QueuedOperation<>(this, verb, key, RequestOptions.of(verb, options));
+        // A delete removes only what its read has seen, unless it wins by its timestamp (ADR 0022).
+        boolean needsOwner = value == null && reconciler != Reconciler.<V>lastWriteWins();
+        Option[] all = needsOwner ? new Option[] {RequestOptions.needingOwner(options)} : options;
+        QueuedOperation<WriteResult> replace = new QueuedOperation<>(this, verb, key, RequestOptions.of(verb, all));
         return new Call<>(
                 replace,
                 () -> replace.inTurn(

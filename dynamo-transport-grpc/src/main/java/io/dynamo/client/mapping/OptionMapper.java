@@ -27,6 +27,7 @@ public final class OptionMapper {
 
     public static ReadOptions read(RequestOptions options) {
         ReadOptions.Builder read = ReadOptions.newBuilder()
+                .setNeedsOwner(options.needsOwner())
                 .setAskAll(options.askAll())
                 .setTrace(options.trace())
                 .setSession(ByteString.copyFrom(options.session().toBytes()));
@@ -68,6 +69,9 @@ public final class OptionMapper {
         }
         if (read.hasPr()) {
             options.pr(read.getPr());
+        }
+        if (read.getNeedsOwner()) {
+            options.needsOwner();
         }
         if (read.getAskAll()) {
             options.askAll();

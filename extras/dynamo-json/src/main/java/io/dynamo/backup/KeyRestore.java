@@ -6,6 +6,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.RestoreLimits;
@@ -77,7 +78,7 @@ final class KeyRestore {
         }
         return seen != null
                 ? write(seen)
-                : store().get(wanted.key()).thenCompose(read -> {
+                : store().get(wanted.key(), RequestOptions.needingOwner()).thenCompose(read -> {
                     isAhead = target.documents != null
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> Stores.isAhead(saved, read))
@@ -186,7 +187,7 @@ final class KeyRestore {
         }
         if (change != null) {
             options.add(SavedKey.expiry(wanted.values()));
-            return update(change, context, options.toArray(Option[]::new));
+            return update(change, context, RequestOptions.needingOwner(options.toArray(Option[]::new)));
         }
         SavedKey.Value value = unwritten.element();
         options.addAll(List.of(SavedKey.expiry(List.of(value)), Option.restored()));

@@ -2,23 +2,26 @@ package io.dynamo.json;
 
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
-import io.dynamo.api.ValueException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Stores;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** Offers the operations of {@link Records} without blocking. Thread and errors: as for {@link AsyncStore}. */
 public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
+    private final AsyncStore<Document> lenient;
     private final RecordMapper<R> mapper;
 
-    AsyncRecords(AsyncStore<Document> store, RecordMapper<R> mapper) {
-        this.store = store;
+    AsyncRecords(Store<Document> store, RecordMapper<R> mapper) {
+        this.store = store.async();
+        this.lenient = Stores.lenient(store).async();
         this.mapper = mapper;
     }
 
@@ -35,18 +38,13 @@ public final class AsyncRecords<R extends Record> {
 
     /** Changes a record that exists; see {@link Records#updateIfPresent}. */
     public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        return store.update(key, mapper.updateIfPresent(key, change), options)
+        return store.update(key, mapper.updateIfPresent(key, change), RequestOptions.needingOwner(options))
                 .thenApply(changed -> changed.map(document -> mapper.read(key, document)));
     }
 
-    /** Replaces a record; see {@link Records#put}. */
+    /** Stores a record; see {@link Records#put}. */
     public CompletionStage<Void> put(String key, R record, Option... options) {
-        var replace = mapper.put(key, record);
-        return store.update(key, replace, options)
-                .exceptionallyCompose(failure -> failure instanceof ValueException notARecord
-                        ? store.delete(key, notARecord.context())
-                                .thenCompose(deleted -> store.update(key, replace, options))
-                        : CompletableFuture.failedStage(failure))
+        return lenient.update(key, mapper.put(key, record), RequestOptions.needingOwner(options))
                 .thenAccept(changed -> {});
     }
 

@@ -89,7 +89,7 @@ public final class Counters {
         return total(records.get(key, options));
     }
 
-    /** Deletes a counter. A concurrent add keeps only its own amount. */
+    /** Deletes a counter; see {@link Records#delete}. A concurrent add keeps only its own amount. */
     public void delete(String key, Option... options) {
         records.delete(key, options);
     }

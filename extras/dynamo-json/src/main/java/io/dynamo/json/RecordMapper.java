@@ -129,10 +129,14 @@ final class RecordMapper<R extends Record> {
     UnaryOperator<Optional<Document>> put(String key, R record) {
         JsonNode after = toJson(Objects.requireNonNull(record, "record"));
         return stored -> {
-            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY));
-            edit.stored.children("").forEach(name -> edit.remove("", name));
-            shape.write(edit, "", MissingNode.getInstance(), after);
-            return Optional.of(readable(key, edit.finish()));
+            Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true);
+            JsonNode before = MissingNode.getInstance();
+            try {
+                before = toJson(read(key, edit.stored));
+            } catch (IllegalStateException | IllegalArgumentException unreadable) {
+                edit.stored.children("").forEach(name -> edit.remove("", name));
+            }
+            return Optional.of(write(key, edit, before, after));
         };
     }
 
@@ -141,8 +145,10 @@ final class RecordMapper<R extends Record> {
         // Do this before calling the function, which may change the record's collections in place.
         JsonNode before = toJson(old);
         R next = Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
-        Shape.Edit edit = new Shape.Edit(stored);
-        JsonNode after = toJson(next);
+        return write(key, new Shape.Edit(stored, false), before, toJson(next));
+    }
+
+    private Document write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
         boolean replacesAll = Shapes.isWhole(type) && !Jackson.text(before).equals(Jackson.text(after));
         shape.write(edit, "", replacesAll ? MissingNode.getInstance() : before, after);
         return readable(key, edit.finish());

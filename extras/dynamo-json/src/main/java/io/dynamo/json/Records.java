@@ -3,11 +3,13 @@ package io.dynamo.json;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
-import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.KeyWatch;
+import io.dynamo.internal.Stores;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -73,7 +75,8 @@ public final class Records<R extends Record> {
 
     /**
      * Changes a record, and stores the difference. A missing key is created, even if the function changes nothing.
-     * Expiry and {@link Option#retryOf} work as in {@link Store#update}.
+     * Expiry and {@link Option#retryOf} work as in {@link Store#update}. If no owner of the key is reachable, the
+     * function may get the initial record although the key exists.
      *
      * @param change may run more than once. It gets a copy of its own, whose collections it may change in place
      * @return the record after this update, without concurrent ones
@@ -88,27 +91,30 @@ public final class Records<R extends Record> {
      * Changes a record as {@link #update} does, but leaves a missing key alone.
      *
      * @return the record after this update; empty if the key is missing
+     * @throws QuorumException if no owner of the key answers, as for {@link #delete}
      */
     public Optional<R> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
-        return store.update(key, mapper.updateIfPresent(key, change), options)
+        return store.update(key, mapper.updateIfPresent(key, change), RequestOptions.needingOwner(options))
                 .map(changed -> mapper.read(key, changed));
     }
 
     /**
-     * Replaces a record, even one that this class cannot read. It also removes the fields that this class does not have.
-     * Expiry, errors and concurrent changes are those of {@link #update}: the sums of two concurrent puts add up.
+     * Stores a record, as an {@link #update} that ignores the old value. Only the difference is written, and fields that
+     * this class does not declare are preserved. A stored value that this class cannot read is replaced completely.
+     *
+     * <p>A {@link Sum} changes by its difference: two concurrent puts that both take it from 100 to 150 leave 200.
+     *
+     * @throws QuorumException if no owner of the key answers, as for {@link #delete}
      */
     public void put(String key, R record, Option... options) {
-        var replace = mapper.put(key, record);
-        try {
-            store.update(key, replace, options);
-        } catch (ValueException notARecord) {
-            store.delete(key, notARecord.context());
-            store.update(key, replace, options);
-        }
+        Stores.lenient(store).update(key, mapper.put(key, record), RequestOptions.needingOwner(options));
     }
 
-    /** Deletes a record. If there is a concurrent update, only the changes that it made survive. */
+    /**
+     * Deletes a record. If there is a concurrent update, only the changes that it made survive.
+     *
+     * @throws QuorumException if no owner of the key answers; see {@link Store#delete(String, Option...)}
+     */
     public void delete(String key, Option... options) {
         store.delete(key, options);
     }
@@ -147,6 +153,6 @@ public final class Records<R extends Record> {
 
     /** {@return the same records with operations that do not block} */
     public AsyncRecords<R> async() {
-        return new AsyncRecords<>(store.async(), mapper);
+        return new AsyncRecords<>(store, mapper);
     }
 }

@@ -35,8 +35,11 @@ sealed interface Shape {
         final Document stored;
         Document changed;
         private final Map<String, String> defaults = new LinkedHashMap<>();
+        /** Whether the new record was made without looking at the old one. */
+        private final boolean isPut;
 
-        Edit(Document stored) {
+        Edit(Document stored, boolean isPut) {
+            this.isPut = isPut;
             this.stored = stored;
             this.changed = stored;
         }
@@ -142,8 +145,11 @@ sealed interface Shape {
         public void write(Edit edit, String path, JsonNode before, JsonNode after) {
             BigInteger from = StoredForm.count(before);
             BigInteger to = StoredForm.count(after);
-            // The function's own arithmetic has wrapped around.
-            if (isInt && to.subtract(from).bitLength() >= Integer.SIZE) {
+            if (edit.isPut && !to.equals(from)) {
+                // The record may have shown another total than the stored one, such as the largest int.
+                from = StoredForm.count(StoredForm.read(edit.changed, path));
+            } else if (isInt && to.subtract(from).bitLength() >= Integer.SIZE) {
+                // The function's own arithmetic has wrapped around.
                 throw new IllegalArgumentException(
                         "the sum " + path + " overflows an int, from " + from + " to " + to + ": declare it long");
             }

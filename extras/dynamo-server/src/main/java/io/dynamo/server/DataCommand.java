@@ -1,6 +1,7 @@
 package io.dynamo.server;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
@@ -60,8 +61,8 @@ abstract class DataCommand implements Callable<Integer> {
     }
 
     /** Reads a key that must have a value. */
-    final ReadResult<byte[]> find(Store<byte[]> store, String key) {
-        ReadResult<byte[]> read = store.get(key);
+    final ReadResult<byte[]> find(Store<byte[]> store, String key, Option... options) {
+        ReadResult<byte[]> read = store.get(key, options);
         if (read.siblings().isEmpty()) {
             throw new NoSuchElementException(name + "/" + key + " not found");
         }

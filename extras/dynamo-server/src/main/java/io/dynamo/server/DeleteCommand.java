@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,6 +18,6 @@ final class DeleteCommand extends DataCommand {
 
     @Override
     void run(Store<byte[]> store) {
-        store.delete(key, find(store, key).context());
+        store.delete(key, find(store, key, RequestOptions.needingOwner()).context());
     }
 }

@@ -2,6 +2,7 @@ package io.dynamo.spring;
 
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import jakarta.servlet.http.HttpSession;
@@ -149,12 +150,12 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
         if (!after.sharesIndexEntry(before)) {
             index(key, after);
         }
-        Optional<Document> written = write(
-                key,
-                after.timeout(),
-                found -> found.map(document -> unmarked(document)
-                        .map(state -> state.with(before, after).writeTo(document))
-                        .orElse(document)));
+        UnaryOperator<Optional<Document>> ifPresent = found -> found.map(document -> unmarked(document)
+                .map(state -> state.with(before, after).writeTo(document))
+                .orElse(document));
+        // Only an owner can confirm that the session has ended. Otherwise the change would be dropped silently.
+        Optional<Document> written = write(key, after.timeout(), ifPresent)
+                .or(() -> store.update(key, ifPresent, RequestOptions.needingOwner(expiry(after.timeout()))));
         if (!after.timeout().equals(before.timeout()) || !after.user().equals(before.user())) {
             written = mergeVersions(key);
         }

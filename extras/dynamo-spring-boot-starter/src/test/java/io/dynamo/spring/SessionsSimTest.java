@@ -84,6 +84,21 @@ class SessionsSimTest {
     }
 
     @Test
+    void save_afterAllOwnersBecameUnreachable_failsInsteadOfDroppingTheChange() {
+        DynamoSessionRepository fallback = repository(store("b"));
+        DynamoSession session = fallback.findById(id);
+        session.setAttribute("cart", "set");
+        List.of("a", "d", "e").forEach(cluster::isolate);
+        pass(DETECTION);
+
+        assertThatThrownBy(() -> fallback.save(session)).isInstanceOf(QuorumException.class);
+        fallback.deleteById(id);
+
+        repair();
+        assertThat(right.findById(id)).as("a logout needs no owner").isNull();
+    }
+
+    @Test
     void strictQuorums_duringACut_refuseTheSideWithOneOwner() {
         DynamoSessionRepository strictLeft = repository(store("a", Option.pr(2)));
         cut();

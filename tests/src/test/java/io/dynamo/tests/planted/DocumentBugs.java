@@ -31,6 +31,17 @@ final class DocumentBugs {
             named("an update shares a read that began before its call")
                     .in("UpdateQueue", " && other.arrival < arrivals", "")
                     .failsTest("SharedWriteTest", "updateThatArrivesDuringARead_seesWhatWasAcknowledgedBeforeIt"),
+            named("a put of a record clears it first")
+                    .in(
+                            "RecordMapper",
+                            "before = toJson(read(key, edit.stored));",
+                            "throw new IllegalStateException();")
+                    .inProfile("swarm")
+                    .failsTest("RecordPutTest", "concurrentPuts_thatLeaveASumUnchanged_doNotDoubleIt"),
+            named("a delete trusts a read that only fallbacks have answered")
+                    .in("RequestOptionResolver", "options.needsOwner() ? 1 : 0", "0")
+                    .inProfile("swarm")
+                    .failsTest("UnreachableOwnersTest", "deletePutAndUpdateIfPresent_withoutAnOwner_areNotApplied"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),
             named("a document does not subtract its deductions")
                     .in("document/Tree", "taken.isEmpty() ? 0 : taken.last().total()", "0"),

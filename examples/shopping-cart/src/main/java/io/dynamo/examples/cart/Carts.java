@@ -6,7 +6,6 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
-import io.dynamo.api.ValueException;
 import io.dynamo.api.Watch;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
@@ -89,14 +88,7 @@ final class Carts {
 
     /** Deletes a whole cart as the node sees it now, even if its stored bytes cannot be read. */
     CartView delete(String id) {
-        long start = nanos.getAsLong();
-        Context seen;
-        try {
-            seen = store.get(id, Option.timeout(left(start))).context();
-        } catch (ValueException e) {
-            seen = e.context();
-        }
-        WriteResult deleted = store.delete(id, seen, Option.timeout(left(start)));
+        WriteResult deleted = store.delete(id, Option.timeout(left(nanos.getAsLong())));
         return CartView.empty(id, deleted.context());
     }
 

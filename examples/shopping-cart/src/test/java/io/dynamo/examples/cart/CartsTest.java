@@ -11,7 +11,6 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.Trace;
-import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests that all steps of a request share one timeout: each step gets only the remaining time. */
@@ -51,7 +49,6 @@ class CartsTest {
 
     private final List<String> calls = new ArrayList<>();
     private final CompletableFuture<Optional<AddWinsCart>> updated = new CompletableFuture<>();
-    private @Nullable ValueException unreadable;
     private boolean isClockBehind;
     private long nanos = 5;
     private final Carts carts = new Carts(store(), TIMEOUT, () -> nanos);
@@ -72,10 +69,9 @@ class CartsTest {
     }
 
     @Test
-    void delete_unreadableCart_succeeds() {
-        unreadable = new ValueException("the codec failed", new IllegalStateException(), Context.none(), List.of());
+    void delete_leavesItsReadToTheStore() {
         assertThat(carts.delete("x").items()).isEmpty();
-        assertThat(calls).containsExactly("get 900", "delete 500");
+        assertThat(calls).containsExactly("delete 900");
     }
 
     @Test
@@ -131,9 +127,6 @@ class CartsTest {
             note(method.getName(), arguments);
             if (isClockBehind && method.getName().equals("put")) {
                 throw new WriteIdException("too old", Outcome.NOT_APPLIED, new WriteId(1, 1));
-            }
-            if (unreadable != null && method.getName().equals("get")) {
-                throw unreadable;
             }
             return method.getName().equals("get")
                     ? found

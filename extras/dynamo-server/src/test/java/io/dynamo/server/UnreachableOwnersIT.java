@@ -1,0 +1,82 @@
+package io.dynamo.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.client.DynamoClient;
+import io.dynamo.client.proto.DeleteDocumentRequest;
+import io.dynamo.client.proto.DocumentsGrpc;
+import io.dynamo.json.Records;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests that remote callers cannot delete or replace a record while only a fallback answers for it (ADR 0022). */
+@Tag("deep")
+@Timeout(120)
+class UnreachableOwnersIT {
+    record User(String name) {}
+
+    @Test
+    void clientServiceAndCommandLine_withoutAnOwner_fail() {
+        DynamoConfig oneCopy =
+                DynamoConfig.empty().with("quorum.n", 1).with("quorum.r", 1).with("quorum.w", 1);
+        try (CommandLineCluster cluster = CommandLineCluster.open(3, oneCopy);
+                DynamoClient client = DynamoClient.connect(cluster.seed())) {
+            NodeInspector inspector = NodeInspector.of(cluster.nodes().node("a"));
+            String key = IntStream.range(0, 1_000)
+                    .mapToObj(i -> "k" + i)
+                    .filter(any -> inspector
+                            .place("users", any)
+                            .preferenceList()
+                            .get(0)
+                            .equals("c"))
+                    .findFirst()
+                    .orElseThrow();
+            Records<User> users = Records.open(client, "users", new User(""));
+            users.put(key, new User("alice"));
+            cluster.nodes().kill("c");
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .until(() -> users.get(key).isEmpty());
+
+            assertNotApplied(() -> users.delete(key));
+            assertNotApplied(() -> users.put(key, new User("bob")));
+            assertNotApplied(() -> users.updateIfPresent(key, old -> old));
+            assertThat(cluster.run("delete users " + key).err()).contains("pr = 1");
+            assertThatThrownBy(() -> deleteDocument(cluster.seed(), key))
+                    .hasMessageContainingAll("UNAVAILABLE", "pr = 1");
+        }
+    }
+
+    private static void assertNotApplied(Runnable operation) {
+        assertThatThrownBy(operation::run)
+                .isInstanceOfSatisfying(
+                        QuorumException.class,
+                        failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+    }
+
+    private static void deleteDocument(String address, String key) {
+        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                .build();
+        try {
+            DocumentsGrpc.newBlockingStub(channel)
+                    .delete(DeleteDocumentRequest.newBuilder()
+                            .setStore("users")
+                            .setKey(key)
+                            .build());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}
