@@ -20,7 +20,8 @@ public interface ReadResult<V> {
     Optional<V> value();
 
     /**
-     * Returns the concurrent values before merging, in a fixed order.
+     * Returns the concurrent values before merging, in a fixed order. Documents that are concurrent with a delete are
+     * returned as one, without the deleted content.
      *
      * @return the values; empty if the key was never written, was deleted or has expired
      */

@@ -93,8 +93,7 @@ public interface Store<V> {
      * Deletes the versions that the context covers. A concurrent write survives.
      *
      * <p>If the value is a document, pass the context object that a read returned: then only the changes made by a
-     * concurrent update survive. With a token or a write's context, the whole document survives if the update reaches
-     * the coordinator first.
+     * concurrent update survive. With a token or a write's context, a concurrent update keeps the whole document.
      *
      * @param key 1 byte to 1 KiB as UTF-8
      * @param context the context of the read that this delete builds on

@@ -14,7 +14,8 @@ final class DocumentContext extends Context {
     }
 
     static Context of(Siblings read) {
-        boolean hasDocument = read.remains() != null || read.values().stream().anyMatch(one -> isDocument(one.bytes()));
+        boolean hasDocument =
+                !read.remains().isEmpty() || read.values().stream().anyMatch(one -> isDocument(one.bytes()));
         return hasDocument ? new DocumentContext(read) : read.context();
     }
 

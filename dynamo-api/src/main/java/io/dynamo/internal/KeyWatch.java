@@ -231,6 +231,10 @@ public final class KeyWatch<V, T> implements Watch {
                         (one.expiresAtMillis() + " " + one.bytes().remaining() + " ").getBytes(StandardCharsets.UTF_8));
                 sha.update(one.bytes().duplicate());
             }
+            if (!read.values().isEmpty()) {
+                // A delete beside an update changes only the remains.
+                read.remains().forEach(sha::update);
+            }
             return sha.digest();
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);

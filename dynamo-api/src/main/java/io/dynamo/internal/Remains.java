@@ -1,11 +1,13 @@
 package io.dynamo.internal;
 
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the remains of deleted documents. Remains are the cleared document that a tombstone carries. Merged into a
@@ -14,26 +16,39 @@ import org.jspecify.annotations.Nullable;
 public final class Remains {
     private Remains() {}
 
-    /** Returns a value without what was deleted. A value that is not a document stays as it is. */
-    public static byte[] applyTo(byte[] value, Document remains) {
-        return decode(value)
-                .map(live -> Document.CODEC.encode(Document.RECONCILER.merge(live, remains)))
-                .orElse(value);
+    /**
+     * Returns copies of a read's values without the deleted content. If there are remains, all documents become one:
+     * applying the remains to each sibling would multiply their size. Other values stay as they are.
+     */
+    public static List<byte[]> applyTo(Siblings read) {
+        List<byte[]> values = new ArrayList<>(read.values().size());
+        read.values().forEach(sibling -> values.add(sibling.value()));
+        if (!read.remains().isEmpty() && values.removeIf(Remains::isDocument)) {
+            values.add(Document.CODEC.encode(seenBy(read).orElseThrow()));
+        }
+        return values;
     }
 
-    /** Drops remains that exceed the value size limit, so that a key can always be deleted. */
-    public static byte @Nullable [] within(int bytesMax, byte @Nullable [] remains) {
-        return remains == null || remains.length > bytesMax ? null : remains;
+    /** Returns the remains and the values of a read as they are stored. As siblings, they merge into the same document. */
+    public static Stream<byte[]> asSiblings(ReadResult<byte[]> result) {
+        return result instanceof TypedReadResult<?> typed
+                ? Stream.concat(typed.read.remains().stream().filter(Remains::isDocument), values(typed.read))
+                : result.siblings().stream();
     }
 
-    /** Merges the values that are documents; empty if none is. */
-    public static Optional<Document> merge(Stream<byte[]> values) {
-        return values.flatMap(value -> decode(value).stream()).reduce(Document.RECONCILER::merge);
-    }
-
-    /** Merges the documents that a read has seen, live or deleted. */
+    /** Merges the documents that a read has seen, live or deleted. Decodes one at a time. */
     static Optional<Document> seenBy(Siblings read) {
-        return merge(Stream.concat(read.values().stream().map(Sibling::value), Stream.ofNullable(read.remains())));
+        return Stream.concat(values(read), read.remains().stream())
+                .flatMap(value -> decode(value).stream())
+                .reduce(Document.RECONCILER::merge);
+    }
+
+    private static Stream<byte[]> values(Siblings read) {
+        return read.values().stream().map(Sibling::value);
+    }
+
+    private static boolean isDocument(byte[] value) {
+        return decode(value).isPresent();
     }
 
     static Optional<Document> decode(byte[] value) {

@@ -48,8 +48,9 @@ final class SharedWrite {
             }
             List<Sibling> values =
                     write.value() == null ? List.of() : List.of(new Sibling(ByteBuffer.wrap(write.value()), 0));
+            List<byte[]> remains = write.remains() == null ? List.of() : List.of(write.remains());
             return new Siblings(
-                    values, read.context(), true, false, List.of(), read.trace(), read.floorMillis(), write.remains());
+                    values, read.context(), true, false, List.of(), read.trace(), read.floorMillis(), remains);
         }
     }
 

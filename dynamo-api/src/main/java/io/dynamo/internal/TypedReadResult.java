@@ -40,13 +40,13 @@ final class TypedReadResult<V> implements ReadResult<V> {
     }
 
     @SuppressWarnings("unchecked") // V is byte[] with that codec
-    private V decode(Sibling sibling) {
+    private V decode(byte[] value) {
         if (store.codec == Codec.bytes()) {
             // The codec would only copy this copy.
-            return (V) sibling.value();
+            return (V) value;
         }
         try {
-            return Objects.requireNonNull(store.codec.decode(sibling.value()), "a codec must not return null");
+            return Objects.requireNonNull(store.codec.decode(value), "a codec must not return null");
         } catch (Throwable e) {
             throw failed("the codec of store " + store.name + " cannot read the value of", e);
         }
@@ -60,8 +60,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
 
     /** Reports whatever the application's code throws: other languages throw checked exceptions without declaring them. */
     private ValueException failed(String what, Throwable cause) {
-        List<byte[]> stored = read.values().stream().map(Sibling::value).toList();
-        return new ValueException(what + " key " + key, cause, context(), stored);
+        return new ValueException(what + " key " + key, cause, context(), Remains.applyTo(read));
     }
 
     @Override
@@ -119,7 +118,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
         List<V> values = decoded;
         if (values == null) {
             List<V> all = new ArrayList<>(read.values().size());
-            read.values().forEach(sibling -> all.add(decode(sibling)));
+            Remains.applyTo(read).forEach(value -> all.add(decode(value)));
             values = Collections.unmodifiableList(all);
             decoded = values;
         }

@@ -295,7 +295,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
         boolean isEqual = value == null
                 ? read.values().isEmpty()
                 : read.values().size() == 1
-                        && read.remains() == null
+                        && read.remains().isEmpty()
                         && options.expiry() == null
                         && ByteBuffer.wrap(value).equals(read.values().get(0).bytes());
         return isEqual && read.isConverged();

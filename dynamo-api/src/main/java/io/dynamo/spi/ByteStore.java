@@ -196,9 +196,8 @@ public interface ByteStore {
      * @param answered the nodes whose answers were merged
      * @param trace the steps of the read, if asked for
      * @param floorMillis the time above which a change of a document must be stamped (ADR 0046)
-     * @param remains the merged remains of deleted documents, which the values already reflect; null if there are none
+     * @param remains the remains of each tombstone that has any; a reader merges them with the values (ADR 0045)
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Siblings(
             List<Sibling> values,
             Context context,
@@ -207,7 +206,7 @@ public interface ByteStore {
             List<String> answered,
             Trace trace,
             long floorMillis,
-            byte @Nullable [] remains) {}
+            List<byte[]> remains) {}
 
     /**
      * A key that a scan has found.

@@ -8,10 +8,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +30,8 @@ import java.util.function.Supplier;
  * text      = length UTF-8
  * </pre>
  *
- * <p>Actors and hashes of paths take 8 bytes.
+ * <p>Actors and hashes of paths take 8 bytes. Every ancestor of a path has a slot, even if that is empty: a reader may
+ * have to recreate it, and must not need more memory than the bytes account for.
  */
 final class TreeCodec {
     // No UTF-8 text begins like this.
@@ -60,8 +63,15 @@ final class TreeCodec {
         write(tree.generation);
         write(tree.context.size());
         tree.context.values().forEach(this::write);
-        write(tree.slots.size());
-        tree.slots.forEach(this::write);
+        Map<String, Slot> slots = new TreeMap<>(tree.slots);
+        for (String orphan : tree.orphans()) {
+            String ancestor = Tree.parent(orphan);
+            while (!ancestor.isEmpty() && slots.putIfAbsent(ancestor, Slot.EMPTY) == null) {
+                ancestor = Tree.parent(ancestor);
+            }
+        }
+        write(slots.size());
+        slots.forEach(this::write);
         write(tree.deductions.size());
         for (Deduction deduction : tree.deductions) {
             writeFixed(deduction.actor());
@@ -156,8 +166,10 @@ final class TreeCodec {
                 tree.context.put(dot.actor(), dot);
             }
             for (long left = natural(in); left > 0; left--) {
-                tree.put(path(in), new Slot(list(this::cell, Cell.ORDER), number(in), list(this::share, Share.ORDER)));
+                tree.slots.put(
+                        path(), new Slot(list(this::cell, Cell.ORDER), number(in), list(this::share, Share.ORDER)));
             }
+            tree.slots.values().removeIf(Slot::isEmpty);
             tree.deductions.addAll(list(
                     () -> new Deduction(in.getLong(), in.getLong(), natural(in), number(in), reference()),
                     Deduction.ORDER));
@@ -176,6 +188,14 @@ final class TreeCodec {
                 require(i == 0 || order.compare(all.get(i - 1), all.get(i)) < 0, in, "entries are out of order");
             }
             return all;
+        }
+
+        private String path() {
+            String path = text(in);
+            require(Tree.isPath(path), in, "a path is not a JSON Pointer");
+            String parent = Tree.parent(path);
+            require(parent.isEmpty() || tree.slots.containsKey(parent), in, "the parent of a path is missing");
+            return path;
         }
 
         private Cell cell() {
@@ -207,18 +227,16 @@ final class TreeCodec {
         }
     }
 
-    private static String path(ByteBuffer in) {
-        String path = text(in);
-        require(Tree.isPath(path), in, "a path is not a JSON Pointer");
-        return path;
-    }
-
     private static String text(ByteBuffer in) {
         long length = natural(in);
         require(length <= in.remaining(), in, "it is cut short");
         byte[] bytes = new byte[(int) length];
         in.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        // Each invalid byte becomes a replacement character, which takes three bytes.
+        boolean isValid = text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
+        require(isValid, in, "a text is not valid UTF-8");
+        return text;
     }
 
     private static long natural(ByteBuffer in) {

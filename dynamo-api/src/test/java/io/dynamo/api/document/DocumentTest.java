@@ -278,6 +278,42 @@ final class DocumentTest {
     }
 
     @Test
+    void decode_pathWithoutItsParent_isRefused() {
+        // Each missing ancestor would get its own copy of the path's first name.
+        byte[] deep = encodedWith(Document.EMPTY.set("/name-a-b-c", "1"), "-a-b-c", "/a/b/c");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Document.CODEC.decode(deep))
+                .withMessageContaining("parent");
+    }
+
+    @Test
+    void decode_invalidUtf8_isRefused_butTheReplacementCharacterIsNot() {
+        byte[] invalid = encodedWith(Document.EMPTY.set("/a", "text"), "text", "te\u00fft");
+        Document valid = write(Document.EMPTY.set("/a", "\ufffd"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Document.CODEC.decode(invalid))
+                .withMessageContaining("UTF-8");
+        assertThat(Document.CODEC.decode(Document.CODEC.encode(valid))).isEqualTo(valid);
+    }
+
+    @Test
+    void changeThatSurvivesADelete_isEncodedWithItsAncestors() {
+        Document before = write(Document.EMPTY.set("/a/b/c/d", "1"));
+        Document merged = Document.RECONCILER.merge(write(before.clear()), write(before.set("/a/b/c/d", "2")));
+
+        assertThat(Document.CODEC.decode(Document.CODEC.encode(merged))).isEqualTo(merged);
+        assertThat(merged.get("/a/b/c/d")).contains("2");
+    }
+
+    private byte[] encodedWith(Document document, String text, String replacement) {
+        return new String(Document.CODEC.encode(write(document)), StandardCharsets.ISO_8859_1)
+                .replace(text, replacement)
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
     void stamp_afterTheClockWasAhead_usesTheCorrectTime() {
         Document.Stamped ahead = Document.EMPTY.add("/n", 1).stamp(new WriteId(1_000 * now, 1), 0, null);
 

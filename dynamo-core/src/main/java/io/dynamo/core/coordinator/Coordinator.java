@@ -392,10 +392,6 @@ public final class Coordinator {
         request.begin();
     }
 
-    long floorMillis() {
-        return services.node().floor().millis();
-    }
-
     /** A document may have been settled up to the floor, and its merge would drop an older change (ADR 0046). */
     private void refuseBelowFloor(StoredKey key, WriteCommand command) {
         long floorMillis = services.node().floor().millis();

@@ -29,7 +29,7 @@ final class WriteLimits {
         VersionSet stored = replica.peek(key);
         int before = stored.versions().size();
         int after = store.lastWriteOnly() ? 1 : stored.unseenBy(command.seen()) + 1;
-        byte[] value = command.value();
+        byte[] value = command.value() == null ? command.remains() : command.value();
         long bytes = value == null ? 0 : value.length;
         if (command.restored() && after > 1) {
             long kept = stored.valueBytesSeenBy(stored.context()) - stored.valueBytesSeenBy(command.seen());
@@ -48,7 +48,7 @@ final class WriteLimits {
         }
         long current = stored.encodedBytes();
         long grown = current - stored.valueBytesSeenBy(command.seen()) + bytes;
-        if (after > 1 && after >= before && grown > current && grown > store.recordBytesMax()) {
+        if (after > 1 && grown > current && grown > store.recordBytesMax()) {
             throw new LimitExceededException("put " + key + " would grow the record to " + grown
                     + " bytes; limits.record is " + store.recordBytesMax() + " bytes");
         }

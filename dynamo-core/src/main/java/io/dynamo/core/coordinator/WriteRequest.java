@@ -5,7 +5,6 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.document.Document;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.RecordPolicy;
@@ -14,21 +13,18 @@ import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
-import io.dynamo.core.versioning.Slice;
-import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -156,28 +152,17 @@ final class WriteRequest extends QuorumRequest {
     }
 
     /**
-     * Builds the remains for a delete whose context is only a token, from the local documents that it replaces (ADR
-     * 0045).
+     * Lets a delete without remains inherit the longest ones that it replaces. Otherwise a delete by token would undo
+     * an earlier delete by key (ADR 0045).
      */
     private WriteCommand withRemains() {
         if (command.value() != null || command.remains() != null) {
             return command;
         }
-        List<Version> seen = coordinator.replica().peek(key).versions().stream()
-                .filter(version -> command.seen().contains(version.dot()))
-                .toList();
-        // Another coordinator of this write may hold other versions, and must not use the same actor for them.
-        WriteId id = new WriteId(command.id().epochMillis(), command.id().random() ^ (long) seen.hashCode() << 32);
-        byte[] remains = Remains.merge(seen.stream()
-                        .map(version -> version.isTombstone() ? version.remains() : version.content())
-                        .filter(Objects::nonNull)
-                        .map(Slice::bytes))
-                .map(document -> document.clear()
-                        .stamp(id, coordinator.floorMillis(), null)
-                        .document())
-                .map(Document.CODEC::encode)
-                .orElse(null);
-        return command.leaving(Remains.within(store.restoreLimits().valueBytes(), remains));
+        return coordinator.replica().peek(key).remainsSeenBy(command.seen()).stream()
+                .max(Comparator.comparingInt(remains -> remains.length))
+                .map(command::leaving)
+                .orElse(command);
     }
 
     /** Sends the version that an earlier attempt has minted, merged with the versions found, and mints nothing. */

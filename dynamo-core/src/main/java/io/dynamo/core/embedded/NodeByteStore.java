@@ -28,7 +28,6 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.Failures;
-import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Translates between the keys, contexts and options of one store and the requests of the coordinator. Thread: any. */
 final class NodeByteStore implements ByteStore {
@@ -120,14 +118,11 @@ final class NodeByteStore implements ByteStore {
         StoreMode mode =
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
         VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
-        Document remains = visible.versions().size() == 1 && visible.hasValue() ? null : remains(visible);
         List<Sibling> values = new ArrayList<>(1);
         for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
-                ByteBuffer bytes = remains == null
-                        ? ByteBuffer.wrap(value.array(), value.from(), value.length())
-                        : ByteBuffer.wrap(Remains.applyTo(value.bytes(), remains));
+                ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.from(), value.length());
                 values.add(new Sibling(bytes, version.expiresAtMillis()));
             }
         }
@@ -141,15 +136,7 @@ final class NodeByteStore implements ByteStore {
                 read.answered(),
                 read.trace(),
                 node.floor().writersMillis(),
-                remains == null ? null : Document.CODEC.encode(remains));
-    }
-
-    private static @Nullable Document remains(VersionSet set) {
-        return Remains.merge(set.versions().stream()
-                        .map(Version::remains)
-                        .filter(Objects::nonNull)
-                        .map(Slice::bytes))
-                .orElse(null);
+                visible.remainsSeenBy(visible.context()));
     }
 
     @Override
@@ -175,6 +162,10 @@ final class NodeByteStore implements ByteStore {
         long generation = node.stores().generation(store);
         ContextTokens.Seen seen =
                 write.seen().isNone() ? null : tokens.open(write.seen(), scope(store, generation), keyBytes);
+        // Remains above the limit are dropped, so that a key can always be deleted.
+        byte[] remains = write.remains();
+        boolean keepsRemains =
+                remains != null && remains.length <= settings.limits().valueBytesMax();
         WriteCommand command = new WriteCommand(
                 write.id(),
                 seen == null ? CausalContext.EMPTY : seen.causal(),
@@ -185,7 +176,7 @@ final class NodeByteStore implements ByteStore {
                 write.attempt(),
                 options.restored(),
                 write.sinceMillis(),
-                Remains.within(settings.limits().valueBytesMax(), write.remains()));
+                keepsRemains ? remains : null);
         node.stores().use(store, expected);
         CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
         return converted(sent, done -> receipt(generation, keyBytes, command, done), () -> {

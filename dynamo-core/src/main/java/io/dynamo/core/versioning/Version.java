@@ -37,13 +37,10 @@ public record Version(
         return content == null ? null : content.bytes();
     }
 
-    /**
-     * Returns the length of the value.
-     *
-     * @return the number of bytes; 0 for a tombstone
-     */
+    /** Returns the length of the value, or of a tombstone's remains. */
     public int valueBytes() {
-        return content == null ? 0 : content.length();
+        Slice bytes = content == null ? remains : content;
+        return bytes == null ? 0 : bytes.length();
     }
 
     /**

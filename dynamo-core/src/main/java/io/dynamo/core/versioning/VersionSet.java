@@ -240,13 +240,24 @@ public final class VersionSet {
         return unseen;
     }
 
-    /** Returns how many bytes of values a write with this context would replace. */
+    /** Returns how many bytes of values and remains a write with this context would replace. */
     public long valueBytesSeenBy(CausalContext seen) {
         long bytes = 0;
         for (Version version : versions) {
             bytes += seen.contains(version.dot()) ? version.valueBytes() : 0;
         }
         return bytes;
+    }
+
+    /** Returns the remains of the tombstones that a context covers; not to be changed. */
+    public List<byte[]> remainsSeenBy(CausalContext seen) {
+        List<byte[]> remains = new ArrayList<>(0);
+        for (Version version : versions) {
+            if (version.remains() != null && seen.contains(version.dot())) {
+                remains.add(version.remains().bytes());
+            }
+        }
+        return remains;
     }
 
     /** Returns the causal context. */

@@ -108,12 +108,12 @@ public final class ApiMapper {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
                 .setConverged(read.isConverged())
-                .setRemains(remains(read.remains()))
                 .setFloorMillis(read.floorMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
                 .setTrace(TraceMapper.toProto(read.trace()))
                 .setRing(ring);
+        read.remains().forEach(remains -> response.addRemains(remains(remains)));
         for (Sibling sibling : read.values()) {
             response.addValues(Value.newBuilder()
                     .setData(UnsafeByteOperations.unsafeWrap(sibling.bytes()))
@@ -135,7 +135,7 @@ public final class ApiMapper {
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()),
                 response.getFloorMillis(),
-                remains(response.getRemains()));
+                response.getRemainsList().stream().map(ByteString::toByteArray).toList());
     }
 
     public static ByteString remains(byte @Nullable [] remains) {

@@ -19,6 +19,7 @@ import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.client.proto.PatchResponse;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.Remains;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ClientService;
@@ -83,9 +84,8 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     }
 
     private GetDocumentResponse merged(Siblings read) {
-        Optional<Document> document = read.values().stream()
-                .map(sibling -> Document.CODEC.decode(sibling.value()))
-                .reduce(Document.RECONCILER::merge);
+        Optional<Document> document =
+                Remains.applyTo(read).stream().map(Document.CODEC::decode).reduce(Document.RECONCILER::merge);
         return GetDocumentResponse.newBuilder()
                 .setJson(document.map(json::show).orElse(""))
                 .setContext(ByteString.copyFrom(read.context().toBytes()))

@@ -248,7 +248,7 @@ public final class Backup {
                             ? new Option[] {Option.r(replicas)}
                             : new Option[] {Option.r(replicas), Option.after(last)};
                     for (Entry<byte[]> entry : (Iterable<Entry<byte[]>>) store.scan("", options)::iterator) {
-                        writer.write(new SavedKey(name, entry.key(), SavedKey.values(entry.read())).merged(limits));
+                        writer.write(SavedKey.of(name, entry, limits));
                         last = entry.key();
                         listener.accept(new Progress("saving " + name, ++keys, total));
                         pace.advanceAndRest();

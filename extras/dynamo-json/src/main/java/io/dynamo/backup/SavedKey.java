@@ -2,6 +2,7 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
+import io.dynamo.api.Entry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
@@ -10,6 +11,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.Remains;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -42,15 +44,21 @@ record SavedKey(String store, String key, List<Value> values) {
      * Merges sibling documents, since one may still hold what another has removed. Leaves them unmerged if the result
      * is too large to restore.
      */
-    SavedKey merged(RestoreLimits limits) {
-        if (values.size() < 2) {
-            return this;
+    static SavedKey of(String store, Entry<byte[]> entry, RestoreLimits limits) {
+        List<Value> values = values(entry.read());
+        Instant end = end(values);
+        if (values.size() > 1) {
+            values = DocumentRestore.merge(values)
+                    .map(merged -> List.of(new Value(ByteBuffer.wrap(Document.CODEC.encode(merged)), end)))
+                    .orElse(values);
         }
-        return DocumentRestore.merge(values)
-                .map(Document.CODEC::encode)
-                .filter(bytes -> bytes.length <= limits.valueBytes())
-                .map(bytes -> new SavedKey(store, key, List.of(new Value(ByteBuffer.wrap(bytes), end(values)))))
-                .orElse(this);
+        if (values.stream().anyMatch(value -> value.bytes.capacity() > limits.valueBytes())) {
+            values = Remains.asSiblings(entry.read())
+                    .map(bytes -> new Value(ByteBuffer.wrap(bytes), end))
+                    .distinct()
+                    .toList();
+        }
+        return new SavedKey(store, entry.key(), values);
     }
 
     /** Throws what the cluster would throw at one of the writes, so that a key is restored whole or not at all. */

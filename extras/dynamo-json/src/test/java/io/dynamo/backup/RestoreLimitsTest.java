@@ -12,17 +12,22 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.document.Document;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores keys that are larger than one write may make them. */
 class RestoreLimitsTest {
@@ -104,6 +109,30 @@ class RestoreLimitsTest {
                             .forEach(i -> files.put("large", new byte[1_024], Context.none(), Option.restored())))
                     .hasMessageContaining("limits.record");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 600_000})
+    void updatesBesideADelete_areRestoredWithoutTheDeletedContent_evenIfTooLargeToMerge(int length) throws IOException {
+        Store<Document> documents = node.store("documents", Document.CODEC, Document.RECONCILER);
+        Document old = documents
+                .update("k", none -> Optional.of(Document.EMPTY.set("/deleted", "1")))
+                .orElseThrow();
+        Context seen = documents.get("k").context();
+        for (int writer = 1; writer <= 2; writer++) {
+            WriteId id = new WriteId(System.currentTimeMillis(), writer);
+            documents.put("k", old.set("/" + writer, "x".repeat(length)).stamp(id), seen);
+        }
+        documents.delete("k", seen);
+        Backup.of(node).writeTo(file);
+
+        Restore.from(file).store("documents").as("copy").fullSpeed().into(node);
+
+        assertThat(node.store("copy", Document.CODEC, Document.RECONCILER)
+                        .get("k")
+                        .value()
+                        .map(copy -> copy.children("")))
+                .contains(List.of("1", "2"));
     }
 
     @Test

@@ -45,8 +45,6 @@ class ErasingTest {
     enum Delete {
         KEY(store -> store.delete("k")),
         CONTEXT(store -> store.delete("k", store.get("k").context())),
-        TOKEN(store ->
-                store.delete("k", Context.fromToken(store.get("k").context().toToken()))),
         UPDATE(store -> store.update("k", old -> Optional.empty())),
         START_OVER(store -> store.update("k", old -> Optional.of(Document.EMPTY)));
 
@@ -83,6 +81,15 @@ class ErasingTest {
 
             assertOnlyChanges();
         }
+    }
+
+    @Test
+    void deleteByToken_besideAnUpdate_leavesTheWholeDocument() {
+        String token = raw("b").get("k").context().toToken();
+
+        updateBeside(() -> raw("b").delete("k", Context.fromToken(token)));
+
+        assertThat(profiles("c").get("k").orElseThrow().coins()).isEqualTo(FULL.coins() + 1);
     }
 
     @Test

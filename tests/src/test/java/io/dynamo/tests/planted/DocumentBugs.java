@@ -50,7 +50,18 @@ final class DocumentBugs {
             named("a delete of a document starts no generation")
                     .in("document/Draft", "Math.max(tree.generation + 1, dot.millis())", "tree.generation"),
             named("a read ignores the remains of a deleted document")
-                    .in("NodeByteStore", "Remains.applyTo(value.bytes(), remains)", "value.bytes()"),
+                    .in("Remains", "!read.remains().isEmpty() && ", "false && "),
+            named("a read applies the remains to each sibling")
+                    .in(
+                            "Remains",
+                            "values.add(Document.CODEC",
+                            "for (var each : read.values()) values.add(Document.CODEC")
+                    .inProfile("swarm")
+                    .failsTest("RemainsTest", "read_ofManySiblingsAndLargeRemains_isNoLargerThanWhatIsStored"),
+            named("a watch overlooks the remains of a deleted document")
+                    .in("KeyWatch", "read.remains().forEach(sha::update);", "")
+                    .inProfile("swarm")
+                    .failsTest("RemainsTest", "watch_seesADelete_thatChangesOnlyTheRemains"),
             named("the floor of documents waits for clocks that were set back")
                     .in("Floor", "millis + STEP_MILLIS / 2", "millis")
                     .failsTest("FloorTest", "floor_thatIsAheadOfAllClocks_keepsRising"),
