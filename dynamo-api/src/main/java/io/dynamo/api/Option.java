@@ -71,10 +71,11 @@ public final class Option {
     /**
      * Limits the lifetime of the value that a put or an update writes. When it expires, reads treat the key as deleted;
      * values that it replaced do not come back. A later put has its own lifetime, or the store's; a later update keeps
-     * the time of expiry.
+     * the time of expiry. Siblings expire together, with the last of them.
      *
      * <p>The coordinator fixes the time of expiry by its wall clock. A reading node compares it with its own wall
-     * clock, so a difference between the clocks shifts the expiry.
+     * clock, so a difference between the clocks shifts the expiry. A node whose clock is off by more than
+     * {@code clock.skew-max} uses the median of the members' clocks instead.
      *
      * @param lifetime the lifetime, 1 ms to 3650 days
      */

@@ -35,20 +35,11 @@ public interface ReadResult<V> {
     Context context();
 
     /**
-     * Returns when the value expires. Siblings that are merged expire with the last of them.
+     * Returns when the key expires. All siblings expire together, at the latest of the times that their writes have set.
      *
      * @return the time; empty if there is no value, or it never expires
      */
     Optional<Instant> expiresAt();
-
-    /**
-     * Returns when one sibling expires.
-     *
-     * @param sibling its index in {@link #siblings()}
-     * @return the time; empty if it never expires
-     * @throws IndexOutOfBoundsException if there is no such sibling
-     */
-    Optional<Instant> expiresAt(int sibling);
 
     /**
      * Returns the nodes whose answers were merged.

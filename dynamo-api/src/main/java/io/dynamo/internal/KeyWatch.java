@@ -53,8 +53,8 @@ public final class KeyWatch<V, T> implements Watch {
     private Context seen = Context.none();
     // The hash of the values that the listener got last.
     private byte[] shown = {};
-    // The fewest values that a read with the context `seen` has found.
-    private int unexpired;
+    // Whether a read with the context `seen` has found no value.
+    private boolean wasEmpty;
     // The nodes whose answers made up `seen`, and whether each of them had all of it.
     private List<String> witnesses = List.of();
     private boolean isUnanimous;
@@ -104,7 +104,7 @@ public final class KeyWatch<V, T> implements Watch {
             witnesses = read.answered();
             isUnanimous = read.isConverged();
         }
-        unexpired = Math.min(read.values().size(), isNew ? Integer.MAX_VALUE : unexpired);
+        wasEmpty = read.values().isEmpty() || wasEmpty && !isNew;
         seen = read.context();
         // A value outlasts its end if the node's clock is behind. Then each wait is twice as long as the one before.
         long nanos = read.values().stream()
@@ -220,7 +220,7 @@ public final class KeyWatch<V, T> implements Watch {
     private boolean isShown(Siblings read) {
         // A node whose clock is behind still returns values that have expired at another.
         return Arrays.equals(hash(read), shown)
-                || (read.values().size() > unexpired && read.context().equals(seen));
+                || (wasEmpty && !read.values().isEmpty() && read.context().equals(seen));
     }
 
     private static byte[] hash(Siblings read) {

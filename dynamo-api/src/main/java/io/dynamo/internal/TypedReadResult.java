@@ -87,30 +87,19 @@ final class TypedReadResult<V> implements ReadResult<V> {
         return Optional.of(merged);
     }
 
-    /** Returns when the merged value expires; null if there is no value. */
+    /** Returns when the key expires; null if there is no value. */
     @Nullable
     Expiry expiry() {
-        long endMillis = 0;
-        for (Sibling sibling : read.values()) {
-            if (sibling.expiresAtMillis() == 0) {
-                return Expiry.NEVER;
-            }
-            endMillis = Math.max(endMillis, sibling.expiresAtMillis());
-        }
-        return endMillis == 0 ? null : new Expiry(0, endMillis);
+        return read.values().isEmpty()
+                ? null
+                : new Expiry(0, read.values().get(0).expiresAtMillis());
     }
 
     @Override
     public Optional<Instant> expiresAt() {
         return Optional.ofNullable(expiry())
-                .filter(end -> end != Expiry.NEVER)
+                .filter(end -> !end.equals(Expiry.NEVER))
                 .map(end -> Instant.ofEpochMilli(end.atMillis()));
-    }
-
-    @Override
-    public Optional<Instant> expiresAt(int sibling) {
-        long millis = read.values().get(sibling).expiresAtMillis();
-        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
     @Override

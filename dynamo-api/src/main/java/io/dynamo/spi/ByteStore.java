@@ -163,7 +163,7 @@ public interface ByteStore {
      * One value of a key.
      *
      * @param bytes the value, as a part of its record or message; neither content nor position may be changed
-     * @param expiresAtMillis when it expires, in milliseconds since 1970; 0 for never
+     * @param expiresAtMillis when the key expires with all its siblings, in milliseconds since 1970; 0 for never
      */
     record Sibling(ByteBuffer bytes, long expiresAtMillis) {
 

@@ -59,7 +59,7 @@ class BatchesIT {
 
         assertThat(store.getAll(keys).reads()).hasSize(1_485).allSatisfy((key, read) -> {
             assertThat(read.siblings()).containsExactly("v" + keys.lastIndexOf(key));
-            assertThat(read.expiresAt(0)).contains(end);
+            assertThat(read.expiresAt()).contains(end);
         });
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
  * @param serving whether it can serve requests: enough nodes are reachable for the default R and W of every key
  * @param ready whether the next node may be stopped without loss: all members are linked, none has data to recover,
  *     none has writes to hand off to a member that has returned, and no partition moves. No node is ready while a
- *     member is down
+ *     member is down, or while its own clock is more than {@code clock.skew-max} from the members' median
  * @param missing the ids of the members without a working connection
  * @param problem why the node is not live or not ready, in words; empty if all is well
  */

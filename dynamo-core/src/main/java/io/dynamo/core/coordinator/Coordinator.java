@@ -21,6 +21,7 @@ import io.dynamo.core.replica.HintsFullException;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.MedianClock;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -406,7 +407,7 @@ public final class Coordinator {
     }
 
     private void refuseOldWriteId(WriteCommand command) {
-        long age = services.runtime().wallMillis() - command.id().epochMillis();
+        long age = clock().millis() - command.id().epochMillis();
         if (command.isRetry() && age > settings.idTtl().toMillis()) {
             throw new WriteIdException(
                     "write id " + command.id() + " is " + age
@@ -466,6 +467,10 @@ public final class Coordinator {
 
     NodeRuntime runtime() {
         return services.runtime();
+    }
+
+    MedianClock clock() {
+        return services.node().clock();
     }
 
     Replica replica() {

@@ -119,7 +119,7 @@ public final class LocalPage {
         }
         StoredKey key = StoredKey.ofTreeKey(place);
         if (request.detail() == Detail.KEYS
-                && StoredDigest.hasOnlyValues(value, services.runtime().wallMillis())) {
+                && StoredDigest.hasOnlyValues(value, services.node().clock().earliestMillis())) {
             entries.add(new ScanResponse.Entry(key.key(), Optional.empty()));
             bytes += place.length;
         } else {

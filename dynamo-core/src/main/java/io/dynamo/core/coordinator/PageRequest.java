@@ -131,8 +131,7 @@ final class PageRequest extends QuorumRequest {
 
     private boolean hasValue(VersionSet set) {
         VersionSet visible = store.lastWriteOnly() ? set.lastWriteOnly() : set;
-        return visible.asOf(coordinator.runtime().wallMillis()).distinctWrites().stream()
-                .anyMatch(version -> !version.isTombstone());
+        return coordinator.clock().earliestMillis() < visible.expiresAtMillis();
     }
 
     /** Reads the page again: one replica has a value, another may have deleted it, and only the versions can decide. */

@@ -98,7 +98,7 @@ final class EmbeddedClientService implements ClientService {
                 .toList();
         return new RingView(
                 ringDigest(),
-                core.runtime().wallMillis(),
+                core.clock().millis(),
                 core.settings().requests().idTtl(),
                 members,
                 List.copyOf(lists),

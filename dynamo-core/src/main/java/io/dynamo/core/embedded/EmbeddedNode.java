@@ -61,7 +61,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 core.cluster(),
                 core.membership().state().origin().tokenKey(),
                 core.settings().limits().contextBytesMax());
-        this.stores = new Stores(core.runtime(), core.limit(), core.runtime()::wallMillis, LOG::warn, this::open);
+        this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
         this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers));
     }
 

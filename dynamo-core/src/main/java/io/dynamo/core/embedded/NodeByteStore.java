@@ -119,11 +119,12 @@ final class NodeByteStore implements ByteStore {
                 expected == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expected;
         VersionSet visible = mode == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
-        for (Version version : visible.asOf(node.runtime().wallMillis()).distinctWrites()) {
+        long endMillis = visible.expiresAtMillis();
+        for (Version version : visible.asOf(node.clock().earliestMillis()).distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
                 ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.from(), value.length());
-                values.add(new Sibling(bytes, version.expiresAtMillis()));
+                values.add(new Sibling(bytes, endMillis == Long.MAX_VALUE ? 0 : endMillis));
             }
         }
         Context context = tokens.context(
@@ -198,7 +199,7 @@ final class NodeByteStore implements ByteStore {
         if (write.attempt() == Attempt.ANONYMOUS) {
             return;
         }
-        long age = node.runtime().wallMillis() - write.id().epochMillis();
+        long age = node.clock().millis() - write.id().epochMillis();
         long retentionMillis = settings.requests().idTtl().toMillis();
         long skewMillis = settings.requests().clockSkewMax().toMillis();
         // The coordinator judges the age of a retry, as it may know the first attempt.

@@ -78,11 +78,12 @@ final class Heartbeats {
                 .round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise, routing.members().length == 1);
     }
 
-    /** Measures the round trip of a heartbeat, unless its time is forgotten. */
-    void answered(PeerLink link, long number) {
+    /** Measures the round trip of a heartbeat and reads the member's clock, unless the heartbeat's time is forgotten. */
+    void answered(PeerLink link, long number, long wallMillis) {
         if (number > Math.max(0, numbers.get() - sentNanos.length()) && number <= numbers.get()) {
-            link.heartbeatAnswered(
-                    services.runtime().nanoTime() - sentNanos.get(Math.floorMod(number, sentNanos.length())));
+            long tripNanos = services.runtime().nanoTime() - sentNanos.get(Math.floorMod(number, sentNanos.length()));
+            link.heartbeatAnswered(tripNanos);
+            services.clock().heard(link.id(), wallMillis, tripNanos);
         }
     }
 

@@ -190,6 +190,7 @@ public final class MembershipService {
         boolean sendsToAll = round++ % ROUNDS_PER_HEARTBEAT == 0;
         if (sendsToAll) {
             services.control().execute(gossip::round);
+            services.control().execute(this::forgetClocks);
             advanceFloor();
             callSeeds();
         }
@@ -216,6 +217,13 @@ public final class MembershipService {
         }
         roundDueNanos = now + ROUND_NANOS;
         services.runtime().schedule(ROUND_NANOS, this::sendHeartbeats);
+    }
+
+    private void forgetClocks() {
+        services.clock()
+                .retain(
+                        state().currentIds(),
+                        id -> Objects.requireNonNull(peer(id)).isLinked());
     }
 
     /** Raises the floor if that is due. */
@@ -441,7 +449,7 @@ public final class MembershipService {
             return;
         }
         link.replyPending(false);
-        heartbeats.answered(link, response.number());
+        heartbeats.answered(link, response.number(), response.handshake().wallMillis());
         sendStateIfBehind(link, response.handshake());
         DataDirectoryRegistry.Judgement judgement = judge(link, response.handshake());
         if (!judgement.replaces().isEmpty()) {

@@ -30,7 +30,7 @@ public record Digest(long high, long low) {
 
     /**
      * Computes the digest of a record from its key, its context and the dots of its live versions. Values, timestamps
-     * and write ids are left out: the dots determine them.
+     * and write ids are left out: the dots determine them. A sibling that was dropped too early changes the digest.
      *
      * @param key the engine's key, with partition and store
      * @return {@link #NONE} for an empty set

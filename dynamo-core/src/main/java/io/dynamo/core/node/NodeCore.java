@@ -35,6 +35,7 @@ import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.MedianClock;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.versioning.CausalContext;
@@ -559,6 +560,10 @@ public final class NodeCore {
 
     public StoreDefinitions stores() {
         return services.stores();
+    }
+
+    public MedianClock clock() {
+        return services.clock();
     }
 
     public Floor floor() {

@@ -9,6 +9,7 @@ import io.dynamo.core.membership.MembershipService;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.ReplicaLookup;
 import io.dynamo.core.ring.ClusterState;
+import io.dynamo.core.runtime.MedianClock;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.RecoveryProgress;
@@ -25,9 +26,11 @@ final class NodeHealth {
     private final NodeLanes lanes;
     private final HintQuota hints;
     private final DamageRepair damage;
+    private final MedianClock clock;
 
     NodeHealth(NodeServices services, MembershipService membership, NodeLanes lanes, DamageRepair damage) {
         this.damage = damage;
+        this.clock = services.clock();
         this.settings = services.settings();
         this.membership = membership;
         this.recovery = services.recovery();
@@ -105,6 +108,7 @@ final class NodeHealth {
         if (reasons.isEmpty()) {
             addCatchingUp(reasons);
         }
+        Optional.of(clock.problem()).filter(problem -> !problem.isEmpty()).ifPresent(reasons::add);
         String said = why.isEmpty() ? String.join("; ", reasons) : why;
         boolean isServing = why.isEmpty() && !isUndecided() && canReachQuorums();
         return new Health(settings.nodeId(), why.isEmpty(), isServing, isServing && reasons.isEmpty(), missing, said);

@@ -398,7 +398,7 @@ final class NodeLanes implements Lanes {
         long windowMillis = node.settings().requests().idTtl().toMillis();
         long skewMillis = node.settings().requests().clockSkewMax().toMillis();
         node.runtime().schedule(TimeUnit.MILLISECONDS.toNanos(windowMillis), () -> {
-            long now = node.runtime().wallMillis();
+            long now = node.clock().millis();
             onEach(lane ->
                     lane.data().replica().forgetWriteIds(now - 2 * windowMillis, now + windowMillis + skewMillis));
             expireWriteIds(isClosed);

@@ -8,6 +8,7 @@ import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.MedianClock;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Replica {
 
     private final NodeRuntime runtime;
+    private final MedianClock clock;
     private final IncarnationStore incarnations;
     private final StoreDefinitions stores;
     private final RecordReader stored;
@@ -63,6 +65,7 @@ public final class Replica {
      */
     public Replica(NodeServices node, OwnedKeys owned, RecordCache cache, Function<Actor, String> members) {
         this.runtime = node.runtime();
+        this.clock = node.clock();
         this.incarnations = node.incarnations();
         this.stored = new RecordReader(node.engine(), owned, cache);
         this.skewMicrosMax = TimeUnit.MILLISECONDS.toMicros(
@@ -187,7 +190,9 @@ public final class Replica {
                     .without(toRemove, incarnations.current())
                     .withHint(record.hint().with(role.targets(), runtime.wallMillis()));
             boolean isNew = record == StoredRecord.NONE && !incoming.isEmpty();
-            if (merged == record && !store.isRaised() || isNew && purged.wasPurged(key, incoming)) {
+            boolean isUnchanged =
+                    merged == record || !role.isFallback() && undoesDrop(record.set(), merged.set(), store);
+            if (isUnchanged && !store.isRaised() || isNew && purged.wasPurged(key, incoming)) {
                 staged.whenDurable(key, done);
             } else {
                 cacheRewritten(key, record);
@@ -198,6 +203,12 @@ public final class Replica {
             done.accept(e);
             return false;
         }
+    }
+
+    /** Returns whether a merge only restores the values of a key that is still expired. */
+    private boolean undoesDrop(VersionSet before, VersionSet after, RecordPolicy store) {
+        return after.context().equals(before.context())
+                && after.asOf(clock.earliestMillis(), store.lastWriteOnly()).equals(before);
     }
 
     /** Returns whether {@link #mint} may succeed: it fails while the storage accepts no writes. */
@@ -252,10 +263,13 @@ public final class Replica {
         Dot dot = isRepeat
                 ? Dot.ofRepeat(write.id())
                 : new Dot(own, record.set().context().highest(own) + 1);
-        Version version = isRepeat ? write.repeat(skewMicrosMax) : write.version(dot, timestamp, runtime.wallMillis());
+        Version version = isRepeat ? write.repeat(skewMicrosMax) : write.version(dot, timestamp, clock.latestMillis());
         // A client may have read its own write before it repeats it.
         CausalContext seen = isRepeat ? write.seen().only(actor -> !actor.equals(dot.actor())) : write.seen();
-        VersionSet written = record.set().write(purged.withoutPruned(key, seen), version);
+        // A read after the expiry covers the expired values; a writer that read earlier is concurrent with them.
+        boolean startsAfresh = seen.isEmpty() && !version.isTombstone() && !store.lastWriteOnly();
+        VersionSet live = startsAfresh ? record.set().withoutExpired(clock.earliestMillis()) : record.set();
+        VersionSet written = live.write(purged.withoutPruned(key, seen), version);
         VersionSet kept =
                 store.lastWriteOnly() ? written.withoutLosers(version, write.named(wallMicros), trusted) : written;
         VersionSet whole = role.isFallback() ? writeIds.coveringRepeats(key, record.set(), kept) : kept;

@@ -110,9 +110,9 @@ public final class StoredRecord {
         return new StoredRecord(rest, own != null && rest.context().highest(own) == 0 ? null : own, hint);
     }
 
-    /** Returns this record with tombstones in place of the values that have expired at a time. */
-    public StoredRecord asOf(long wallMillis) {
-        VersionSet rest = set.asOf(wallMillis);
+    /** Returns this record with tombstones in place of its values, if the key has expired at a time. */
+    public StoredRecord asOf(long wallMillis, boolean isLastWriteOnly) {
+        VersionSet rest = set.asOf(wallMillis, isLastWriteOnly);
         return rest == set ? this : new StoredRecord(rest, own, hint);
     }
 

@@ -6,7 +6,6 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.tombstone.DueQueue.Due;
-import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.StorageEngine;
@@ -14,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces expired values by tombstones with the same dots, which frees their bytes. Readers already see them as such,
- * and the digest of the record does not change, so each owner does this on its own (ADR 0029). Confined to the lane.
+ * Replaces the values of expired keys by tombstones with the same dots, which frees their bytes. Readers already see
+ * them as such, so each owner does this on its own (ADR 0029). Confined to the lane.
  */
 public final class ExpiringValues implements CommitParticipant {
 
@@ -23,29 +22,23 @@ public final class ExpiringValues implements CommitParticipant {
 
     private final Replica replica;
     private final DueQueue queue;
-    private final boolean isPurgeEnabled;
+    private final PurgePolicy policy;
 
     public ExpiringValues(Replica replica, StorageEngine engine, PurgePolicy policy) {
         this.replica = replica;
         this.queue = new DueQueue(engine, StoredKey.Queue.EXPIRY);
-        this.isPurgeEnabled = policy.isPurgeEnabled();
+        this.policy = policy;
     }
 
     @Override
     public void staged(StoredKey key, StoredRecord before, StoredRecord after, boolean isOwned, CommitBatch batch) {
-        if (isOwned && isPurgeEnabled) {
-            queue.move(key, dueMillis(before.set()), dueMillis(after.set()), batch);
+        if (isOwned && policy.isPurgeEnabled()) {
+            queue.move(key, dueMillis(key, before.set()), dueMillis(key, after.set()), batch);
         }
     }
 
-    private static long dueMillis(VersionSet set) {
-        long first = DueQueue.NEVER;
-        for (Version version : set.versions()) {
-            if (!version.isTombstone() && version.expiresAtMillis() != 0) {
-                first = Math.min(first, version.expiresAtMillis());
-            }
-        }
-        return first;
+    private long dueMillis(StoredKey key, VersionSet set) {
+        return set.nextDropMillis(policy.hasLosers(key, set));
     }
 
     /**
@@ -68,8 +61,8 @@ public final class ExpiringValues implements CommitParticipant {
         if (record == null) {
             return;
         }
-        StoredRecord rest = record.asOf(nowMillis);
-        queue.move(key, due.millis(), dueMillis(rest.set()), replica.batch());
+        StoredRecord rest = record.asOf(nowMillis, policy.hasLosers(key, record.set()));
+        queue.move(key, due.millis(), dueMillis(key, rest.set()), replica.batch());
         if (rest != record) {
             replica.stage(key, record, rest, Durability.BUFFERED);
         }

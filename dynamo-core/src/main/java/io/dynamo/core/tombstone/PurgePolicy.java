@@ -20,10 +20,15 @@ public record PurgePolicy(long millis, boolean isPurgeEnabled, int entries, Pred
         this(millis, isPurgeEnabled, entries, store -> false);
     }
 
+    /** Returns whether a record has versions that lost to its last write. */
+    boolean hasLosers(StoredKey key, VersionSet set) {
+        return set.versions().size() > 1 && isLastWriteOnly.test(key.store());
+    }
+
     /** Returns when a record will have been deleted for long enough; {@link DueQueue#NEVER} while it has a value. */
     long dueMillis(StoredKey key, VersionSet set) {
         // A deleted key may still have a value that lost to the tombstone.
-        VersionSet visible = set.versions().size() > 1 && isLastWriteOnly.test(key.store()) ? set.lastWriteOnly() : set;
+        VersionSet visible = hasLosers(key, set) ? set.lastWriteOnly() : set;
         return set.isEmpty() || visible.hasValue()
                 ? DueQueue.NEVER
                 : HybridClock.millis(visible.highestTimestamp()) + millis;

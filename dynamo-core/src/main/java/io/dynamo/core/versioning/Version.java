@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One immutable version of a key (Dynamo §4.4).
  *
  * @param timestamp the hybrid-clock timestamp; used only by last-write-wins
- * @param expiresAtMillis the wall-clock time from which readers treat it as deleted; 0 for never
+ * @param expiresAtMillis the wall-clock time at which it expires, unless a sibling lives longer; 0 for never
  * @param content the value's bytes; null for a tombstone
  * @param remains the cleared document that a tombstone carries (ADR 0045); null for any other version
  */
@@ -62,8 +62,13 @@ public record Version(
         return content == null;
     }
 
+    /** Returns whether this tombstone stands for an expired value rather than a delete. */
+    public boolean isDropped() {
+        return isTombstone() && expiresAtMillis != 0;
+    }
+
     /**
-     * Returns whether this version has expired; readers treat it as a tombstone then.
+     * Returns whether this version's own lifetime has ended. Readers go by {@link VersionSet#expiresAtMillis}.
      *
      * @return false if it does not expire
      */

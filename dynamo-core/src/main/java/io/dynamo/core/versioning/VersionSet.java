@@ -64,7 +64,7 @@ public final class VersionSet {
 
     /**
      * Merges two replicas' records (syntactic reconciliation). A version stays if both have it, or if one has it and
-     * the other has not seen it.
+     * the other has not seen it. A value wins over its {@linkplain Version#isDropped dropped} form.
      *
      * @return the merged record; this or the other one if it already is the result
      */
@@ -83,7 +83,8 @@ public final class VersionSet {
                     ? 1
                     : j == other.versions.length ? -1 : versions[i].dot().compareTo(other.versions[j].dot());
             if (order == 0) {
-                kept.add(versions[i++]);
+                kept.add(versions[i].isDropped() ? other.versions[j] : versions[i]);
+                i++;
                 j++;
             } else if (order < 0) {
                 keepUnseen(versions[i++], other.context, kept);
@@ -94,10 +95,10 @@ public final class VersionSet {
         CausalContext joined = context.join(other.context);
         Repeats.replaceTogether(joined, versions(), kept);
         Repeats.replaceTogether(joined, other.versions(), kept);
-        if (joined.equals(context) && sameDots(kept)) {
+        if (joined.equals(context) && sameVersions(kept)) {
             return this;
         }
-        if (joined.equals(other.context) && other.sameDots(kept)) {
+        if (joined.equals(other.context) && other.sameVersions(kept)) {
             return other;
         }
         return new VersionSet(joined, kept.toArray(Version[]::new));
@@ -308,17 +309,63 @@ public final class VersionSet {
     }
 
     /**
-     * Returns the set as readers see it at an instant: expired versions become tombstones with the same dot and
-     * timestamp. A replica stores the result only once the instant has passed on the clocks of all members (traps T11).
+     * Returns when the key expires: with the last of its values (ADR 0029). Where the last write wins, call this on
+     * {@link #lastWriteOnly}.
      *
-     * @return the set; this if nothing has expired
+     * @return {@link Long#MAX_VALUE} for never; 0 if there is no value
      */
-    public VersionSet asOf(long wallMillis) {
-        boolean isAnyExpired = false;
-        for (Version version : versions) {
-            isAnyExpired |= !version.isTombstone() && version.isExpiredAt(wallMillis);
+    public long expiresAtMillis() {
+        long last = 0;
+        for (Version version : distinctWrites()) {
+            if (!version.isTombstone()) {
+                last = Math.max(last, version.expiresAtMillis() == 0 ? Long.MAX_VALUE : version.expiresAtMillis());
+            }
         }
-        if (!isAnyExpired) {
+        return last;
+    }
+
+    /**
+     * Returns when the next value can be dropped: once both the key and the value itself have expired. The two differ for
+     * values that readers do not see, such as the losers where the last write wins.
+     *
+     * @return {@link Long#MAX_VALUE} for never
+     */
+    public long nextDropMillis(boolean isLastWriteOnly) {
+        long first = Long.MAX_VALUE;
+        for (Version version : versions) {
+            if (!version.isTombstone() && version.expiresAtMillis() != 0) {
+                first = Math.min(first, version.expiresAtMillis());
+            }
+        }
+        return first == Long.MAX_VALUE
+                ? first
+                : Math.max(first, (isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis());
+    }
+
+    /** Removes the expiring versions if the key has expired, so that a new sibling cannot extend their life. */
+    public VersionSet withoutExpired(long wallMillis) {
+        return versions.length == 0 || wallMillis < expiresAtMillis()
+                ? this
+                : of(
+                        context,
+                        versions().stream()
+                                .filter(one -> one.expiresAtMillis() == 0)
+                                .toList());
+    }
+
+    /** Returns the siblings as readers see them at an instant: all values until the key expires, and then none. */
+    public VersionSet asOf(long wallMillis) {
+        return asOf(wallMillis, false);
+    }
+
+    /**
+     * Drops the values of a key that has expired: they become tombstones with the same dot and timestamp. A replica
+     * stores the result only once the instant has passed on the clocks of all members (traps T11).
+     *
+     * @return the set; this if nothing is dropped
+     */
+    public VersionSet asOf(long wallMillis, boolean isLastWriteOnly) {
+        if (wallMillis < nextDropMillis(isLastWriteOnly)) {
             return this;
         }
         Version[] seen = versions.clone();
@@ -425,12 +472,13 @@ public final class VersionSet {
         }
     }
 
-    private boolean sameDots(List<Version> others) {
+    private boolean sameVersions(List<Version> others) {
         if (others.size() != versions.length) {
             return false;
         }
         for (int i = 0; i < versions.length; i++) {
-            if (!versions[i].dot().equals(others.get(i).dot())) {
+            if (!versions[i].dot().equals(others.get(i).dot())
+                    || versions[i].isDropped() != others.get(i).isDropped()) {
                 return false;
             }
         }

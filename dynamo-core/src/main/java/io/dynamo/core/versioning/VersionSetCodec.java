@@ -61,8 +61,9 @@ public final class VersionSetCodec {
     }
 
     /**
-     * Encodes the causality of a set: its context and the dots of its live versions. Sets of the same key are equal if
-     * and only if these bytes are, because a dot identifies one value.
+     * Encodes the causality of a set: its context and the dots of its live versions. A dot identifies one value, so
+     * these bytes identify the set. Versions that were dropped beside a value are listed too, as another replica may have
+     * to restore them. Dropping all values changes nothing (ADR 0029).
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
@@ -71,6 +72,11 @@ public final class VersionSetCodec {
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
             out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
+        }
+        for (int i = 0; i < set.versions().size(); i++) {
+            if (set.versions().get(i).isDropped() && set.hasValue()) {
+                out.varint(i);
+            }
         }
         return out.done();
     }

@@ -74,7 +74,7 @@ final class Generated {
         }
         long expires = content.nextInt(3) == 0 ? content.nextLong(1L << 45) : 0;
         WriteId id = new WriteId(content.nextLong(1L << 41), content.nextLong());
-        return new Version(dot, content.nextLong(5) << content.nextInt(50), expires, id, value);
+        return new Version(dot, content.nextLong(5) << content.nextInt(50), value == null ? 0 : expires, id, value);
     }
 
     /** Creates the context of a set of dots from random parts, in a random order. */

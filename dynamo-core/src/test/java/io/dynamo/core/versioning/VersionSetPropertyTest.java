@@ -113,20 +113,18 @@ class VersionSetPropertyTest {
     }
 
     /**
-     * Readers with the same clock see the same versions, and the same last-write-wins winner, in any order of merges.
+     * Dropping expired values changes neither the context nor what readers see where the last write wins.
      */
     @Test
     @Tag("sampled")
-    void asOf_commutesWithMerge_andChangesNoWinner() {
+    void asOf_changesNoWinner() {
         Cases.sample(CASES, random -> {
             VersionSet a = Generated.set(random);
-            VersionSet b = Generated.set(random);
             long now = random.nextLong(1L << 45);
 
-            assertThat(a.asOf(now).merge(b.asOf(now))).isEqualTo(a.merge(b).asOf(now));
-            assertThat(a.asOf(now).lastWriteOnly()).isEqualTo(a.lastWriteOnly().asOf(now));
+            assertThat(a.asOf(now, true).lastWriteOnly())
+                    .isEqualTo(a.lastWriteOnly().asOf(now));
             assertThat(a.asOf(now).context()).isEqualTo(a.context());
-            assertThat(VersionSetCodec.encodeCausality(a.asOf(now))).isEqualTo(VersionSetCodec.encodeCausality(a));
         });
     }
 

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One key with its siblings: a line of a backup. */
@@ -30,13 +29,16 @@ record SavedKey(String store, String key, List<Value> values) {
      */
     record Value(ByteBuffer bytes, @Nullable Instant expires) {}
 
-    /** Returns the key without the values that have expired at a time. */
+    /** Returns the key as a read at a time would find it: its values expire together, with the last of them. */
     SavedKey at(Instant now) {
+        Instant end = values.isEmpty() ? null : end(values);
+        List<Value> live = end == null || end.isAfter(now) ? values : List.of();
         return new SavedKey(
                 store,
                 key,
-                values.stream()
-                        .filter(value -> value.expires == null || value.expires.isAfter(now))
+                live.stream()
+                        .map(value -> new Value(value.bytes, end))
+                        .distinct()
                         .toList());
     }
 
@@ -95,10 +97,8 @@ record SavedKey(String store, String key, List<Value> values) {
     }
 
     static List<Value> values(ReadResult<byte[]> read) {
-        return IntStream.range(0, read.siblings().size())
-                .mapToObj(i -> new Value(
-                        ByteBuffer.wrap(read.siblings().get(i)),
-                        read.expiresAt(i).orElse(null)))
+        return read.siblings().stream()
+                .map(bytes -> new Value(ByteBuffer.wrap(bytes), read.expiresAt().orElse(null)))
                 .distinct()
                 .toList();
     }

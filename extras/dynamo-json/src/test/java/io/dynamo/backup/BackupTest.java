@@ -53,7 +53,7 @@ class BackupTest {
         files.put("binary", bytes("\0\u00ff\u00c3"));
         files.put("not UTF-8", bytes("caf\u00e9"));
         files.put("siblings", bytes("one"), Context.none(), Option.expiresAt(LATER));
-        files.put("siblings", bytes("two"), Context.none());
+        files.put("siblings", bytes("two"), Context.none(), Option.expiresAt(LATER.minusSeconds(1)));
         files.put("deleted", bytes("x"));
         files.delete("deleted");
         files.put("expired", bytes("x"), Option.expiresAt(Instant.ofEpochMilli(1)));
@@ -82,7 +82,7 @@ class BackupTest {
                 assertThat(Contents.of(to.node("a"), store)).isEqualTo(Contents.of(from.node("a"), store));
             }
             assertThat(Contents.of(to.node("a"), "files"))
-                    .containsEntry("siblings", Set.of("one until " + LATER, "two"));
+                    .containsEntry("siblings", Set.of("one until " + LATER, "two until " + LATER));
             Counters likes = Counters.open(to.node("a"), "likes");
             likes.add("post", 1);
             assertThat(likes.get("post")).isEqualTo(6);

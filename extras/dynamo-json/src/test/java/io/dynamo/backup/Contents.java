@@ -36,7 +36,7 @@ final class Contents {
             Set<String> values = new TreeSet<>();
             for (int i = 0; i < entry.read().siblings().size(); i++) {
                 String value = new String(entry.read().siblings().get(i), StandardCharsets.ISO_8859_1)
-                        + entry.read().expiresAt(i).map(end -> " until " + end).orElse("");
+                        + entry.read().expiresAt().map(end -> " until " + end).orElse("");
                 assertThat(values.add(value))
                         .as("%s is in %s once", value, entry.key())
                         .isTrue();

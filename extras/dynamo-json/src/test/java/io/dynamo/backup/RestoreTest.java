@@ -202,7 +202,7 @@ class RestoreTest {
     }
 
     @Test
-    void handMadeLines_areImported_withoutExpiredValues() throws IOException {
+    void handMadeLines_areImported_withoutExpiredKeys() throws IOException {
         Files.writeString(file, """
                 {"format":"dynamo-backup","version":1,"stores":{"notes":"siblings"}}
                 {"store":"notes","key":"a","values":[{"text":"1"},{"text":"2","expires":"2001-01-01T00:00:00Z"}]}
@@ -219,7 +219,7 @@ class RestoreTest {
                         .into(node)
                         .keys())
                 .isEqualTo(Map.of(CREATED, 2L, REPLACED, 1L, EXPIRED, 1L));
-        assertThat(Contents.of(node, "notes")).isEqualTo(Map.of("a", Set.of("1"), "c", Set.of("last")));
+        assertThat(Contents.of(node, "notes")).isEqualTo(Map.of("a", Set.of("1", "2"), "c", Set.of("last")));
     }
 
     @ParameterizedTest

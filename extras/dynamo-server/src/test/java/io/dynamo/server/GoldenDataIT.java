@@ -109,7 +109,7 @@ class GoldenDataIT {
         assertThat(notes(node).get("deleted").value()).isEmpty();
         assertThat(notes(node).get("expired").value()).isEmpty();
         assertThat(notes(node).get("{alice}1").value()).contains("lasting");
-        assertThat(notes(node).get("{alice}1").expiresAt(0)).contains(FUTURE);
+        assertThat(notes(node).get("{alice}1").expiresAt()).contains(FUTURE);
         assertThat(flags(node).get("mode").value()).contains("on");
         assertThat(flags(node).get("large").value()).contains(LARGE);
         assertThat(players(node).get("alice")).contains(new Player("Alice", 5, Set.of("founder")));

@@ -208,8 +208,8 @@ final class DynamoSessionRepository implements FindByIndexNameSessionRepository<
     }
 
     /**
-     * Concurrent versions expire one by one, so a version with a longer timeout would outlive a mark. Of two writers that
-     * call this, at least one finds both versions, and merges them under the later expiry.
+     * Of two concurrent writers that call this, at least one finds both versions, and merges them under the later expiry.
+     * A mark then lasts as long as the session, even if a network partition later hides one version from a replica.
      */
     private Optional<Document> mergeVersions(String key) {
         return store.update(key, UnaryOperator.identity());

@@ -34,7 +34,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready.
+     * Starts a cluster with an application's configuration, and lets time pass until all nodes are ready. A node whose clock is beyond {@code clock.skew-max} is not.
      *
      * <p>Ids, addresses, seeds, zones and weights are the simulator's, and so are the network and the disks. Of the
      * storage settings only one thing counts: a node with the memory engine loses its data when it stops. Without
@@ -278,7 +278,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Lets virtual time pass until all nodes are ready.
+     * Lets virtual time pass until all nodes are ready. A node whose clock is beyond {@code clock.skew-max} is not.
      *
      * @return false if they are not ready after 30 s
      */

@@ -97,6 +97,8 @@ class WriteIdTest {
     @Test
     void writeId_ofAMemberWithAFastClock_isNotRememberedForever() {
         try (TestCluster cluster = TestCluster.unstarted(4, "write-id.retention", "10s")) {
+            // Half of the clocks are wrong, so that the median does not correct them.
+            cluster.setClock("c", Duration.ofDays(30));
             cluster.setClock("d", Duration.ofDays(30));
             List.of("a", "b", "c", "d").forEach(id -> cluster.start(id));
             cluster.link();

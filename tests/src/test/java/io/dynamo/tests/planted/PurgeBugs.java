@@ -20,8 +20,11 @@ final class PurgeBugs {
                     .inProfile("deletes")
                     .failsTest("PurgeTest", "writeBeforeTheOrder_isKept"),
             PlantedBug.named("an expiring value is dropped before it expires")
-                    .in("ExpiringValues", "first = Math.min(first, version.expiresAtMillis());", "first = 1;")
-                    .in("ExpiringValues", "record.asOf(nowMillis)", "record.asOf(Long.MAX_VALUE)")
+                    .in(
+                            "ExpiringValues",
+                            "return set.nextDropMillis(policy.hasLosers(key, set));",
+                            "return set.nextDropMillis(policy.hasLosers(key, set)) == DueQueue.NEVER ? DueQueue.NEVER : 1;")
+                    .in("ExpiringValues", "record.asOf(nowMillis,", "record.asOf(Long.MAX_VALUE - 1,")
                     .breaks("I1", "I5", "I6")
                     .inProfile("expiry")
                     .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry"),

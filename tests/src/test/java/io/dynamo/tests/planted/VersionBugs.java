@@ -27,11 +27,10 @@ final class VersionBugs {
                     .inProfile("disks")
                     .failsTest("MintingTest", "failedCommit_endsTheIncarnation_andNothingUnsavedIsAcknowledged"),
             PlantedBug.named("a merge keeps only one of the siblings that both sides hold")
-                    .in("VersionSet", "kept.add(versions[i++]);", """
+                    .in("VersionSet", "kept.add(versions[i].isDropped() ? other.versions[j] : versions[i]);", """
                         if (kept.isEmpty()) {
                             kept.add(versions[i]);
                         }
-                        i++;
                         """)
                     .breaks("I1", "I6")
                     .inProfile("swarm"),
@@ -70,6 +69,21 @@ final class VersionBugs {
                     .breaks("I1", "I4", "I6", "I12")
                     .inProfile("clocks")
                     .failsTest("LastWriteWinsTest", "lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives"),
+            PlantedBug.named("siblings expire one by one")
+                    .in("VersionSet", "(isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis()", "0")
+                    .breaks("I1", "I6")
+                    .inProfile("swarm")
+                    .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
+            PlantedBug.named("a dropped sibling is never restored")
+                    .in("VersionSet", "versions[i].isDropped() ? other.versions[j] : versions[i]", "versions[i]")
+                    .breaks("I4")
+                    .inProfile("swarm")
+                    .failsTest("SiblingExpiryTest", "droppedSibling_isRestoredByAntiEntropy"),
+            PlantedBug.named("a node trusts its own wrong clock for expiry")
+                    .in("MedianClock", "> skewMillisMax ? median : own", "> skewMillisMax ? own : own")
+                    .breaks("I1", "I5", "I6")
+                    .inProfile("swarm")
+                    .failsTest("ClockSkewTest", "memberThatIsDown_keepsItsVote"),
             PlantedBug.named("an expired winner uncovers the version that lost")
                     .in("NodeByteStore", "read.set().lastWriteOnly()", """
                         VersionSet.of(read.set().context(), read.set().versions().stream()
@@ -80,7 +94,7 @@ final class VersionBugs {
                     .inProfile("expiry")
                     .failsTest("ExpiryTest", "lastWriteWins_expiredWinner_staysTheWinner"),
             PlantedBug.named("an expired value is read until it is overwritten")
-                    .in("NodeByteStore", "visible.asOf(node.runtime().wallMillis())", "visible")
+                    .in("NodeByteStore", "visible.asOf(node.clock().earliestMillis())", "visible")
                     .breaks("I5")
                     .inProfile("expiry"),
             PlantedBug.named("a replica extends the lifetime of a version that it stores")

@@ -123,14 +123,14 @@ class ExpiryTest {
     }
 
     @Test
-    void sibling_outlivesTheOneThatExpires() {
+    void siblingWithoutExpiry_keepsTheOthers() {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.text("a").put("k", "v", Context.none(), BRIEF);
             cluster.text("b").put("k", "w", Context.none());
             cluster.time.run(TestCluster.SECOND);
             assertThat(cluster.text("c").get("k").siblings()).containsExactlyInAnyOrder("v", "w");
             cluster.time.run(TEN_SECONDS);
-            assertThat(cluster.text("c").get("k").siblings()).containsExactly("w");
+            assertThat(cluster.text("c").get("k").siblings()).containsExactlyInAnyOrder("v", "w");
         }
     }
 
@@ -145,7 +145,7 @@ class ExpiryTest {
     }
 
     @Test
-    void readers_useTheirOwnClock() {
+    void readers_withinTheSkewLimit_useTheirOwnClock() {
         try (TestCluster cluster = TestCluster.unstarted(3)) {
             cluster.setClock("b", Duration.ofSeconds(20));
             List.of("a", "b", "c").forEach(id -> cluster.start(id));

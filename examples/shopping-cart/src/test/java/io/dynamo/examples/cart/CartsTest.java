@@ -40,12 +40,7 @@ class CartsTest {
             List<String> answered,
             boolean sessionExpired,
             Trace trace)
-            implements ReadResult<AddWinsCart> {
-        @Override
-        public Optional<Instant> expiresAt(int sibling) {
-            return expiresAt;
-        }
-    }
+            implements ReadResult<AddWinsCart> {}
 
     private final List<String> calls = new ArrayList<>();
     private final CompletableFuture<Optional<AddWinsCart>> updated = new CompletableFuture<>();

@@ -1,0 +1,116 @@
+package io.dynamo.core.runtime;
+
+import io.dynamo.core.config.NodeSettings;
+import io.dynamo.spi.NodeRuntime;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the time for expiry and write ids: this node's wall clock, or the median of the members' clocks if the two
+ * differ by more than {@code clock.skew-max} (ADR 0029). An even number of clocks has two medians, so the time is an
+ * interval. It is a single instant while most clocks agree with this node's.
+ *
+ * <p>Any thread may read the time; the control lane updates the readings.
+ */
+public final class MedianClock {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MedianClock.class);
+
+    private final String node;
+    private final long skewMillisMax;
+    private final NodeRuntime runtime;
+    // The other members' wall clocks minus this node's monotonic clock, which does not jump.
+    private final Map<String, Long> offsetsMillis = new TreeMap<>();
+    private volatile long[] sortedOffsetsMillis = {};
+    private boolean wasSkewed;
+
+    MedianClock(NodeSettings settings, NodeRuntime runtime) {
+        this.node = settings.nodeId();
+        this.skewMillisMax = settings.requests().clockSkewMax().toMillis();
+        this.runtime = runtime;
+    }
+
+    /**
+     * Records a member's clock from its answer to a heartbeat. The answer may be as old as the round trip, so a
+     * difference that this delay can explain is not counted as skew.
+     */
+    public void heard(String member, long wallMillis, long roundTripNanos) {
+        long latest = wallMillis + TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
+        offsetsMillis.put(member, clamp(runtime.wallMillis(), wallMillis, latest) - monotonicMillis());
+        publish();
+    }
+
+    /** Forgets the clocks of former members, and wrong clocks that can no longer be read: they must not gain a majority. */
+    public void retain(Collection<String> members, Predicate<String> isLinked) {
+        long min = earliestMillis() - monotonicMillis() - skewMillisMax;
+        long max = latestMillis() - monotonicMillis() + skewMillisMax;
+        offsetsMillis.keySet().retainAll(members);
+        offsetsMillis
+                .entrySet()
+                .removeIf(one -> !isLinked.test(one.getKey()) && (one.getValue() < min || one.getValue() > max));
+        publish();
+    }
+
+    private void publish() {
+        sortedOffsetsMillis = offsetsMillis.values().stream()
+                .mapToLong(Long::longValue)
+                .sorted()
+                .toArray();
+        String problem = problem();
+        if (!wasSkewed && !problem.isEmpty()) {
+            LOG.warn("node {}: {}", node, problem);
+        }
+        wasSkewed = !problem.isEmpty();
+    }
+
+    /** Returns the start of the interval, which decides whether a key has expired. */
+    public long earliestMillis() {
+        return corrected(runtime.wallMillis(), false);
+    }
+
+    /** Returns the end of the interval, from which a new lifetime counts. */
+    public long latestMillis() {
+        return corrected(runtime.wallMillis(), true);
+    }
+
+    /** Returns the time in the interval that is nearest to this node's clock. */
+    public long millis() {
+        long own = runtime.wallMillis();
+        return clamp(own, corrected(own, false), corrected(own, true));
+    }
+
+    /** Describes the skew of this node's clock; empty if it is within the limit. */
+    public String problem() {
+        long own = runtime.wallMillis();
+        long ahead = own - corrected(own, false);
+        long skew = Math.max(ahead, corrected(own, true) - own);
+        return skew == 0
+                ? ""
+                : "its clock is " + skew + " ms " + (skew == ahead ? "ahead of" : "behind")
+                        + " the median of the members' clocks; allowed: clock.skew-max = "
+                        + skewMillisMax + " ms; synchronise the clocks";
+    }
+
+    private long corrected(long own, boolean isUpperMedian) {
+        long[] others = sortedOffsetsMillis;
+        int rank = (others.length + (isUpperMedian ? 1 : 0)) / 2;
+        // Among all clocks, that rank is held by the own one or by one of these two.
+        long now = monotonicMillis();
+        long below = rank == 0 ? Long.MIN_VALUE : now + others[rank - 1];
+        long median = clamp(own, below, rank == others.length ? Long.MAX_VALUE : now + others[rank]);
+        return Math.abs(median - own) > skewMillisMax ? median : own;
+    }
+
+    private long monotonicMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime());
+    }
+
+    private static long clamp(long value, long min, long max) {
+        return Math.max(min, Math.min(value, max));
+    }
+}

@@ -1,0 +1,156 @@
+package io.dynamo.tests.tombstone;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.Health;
+import io.dynamo.testkit.SimulatedCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node whose clock is beyond {@code clock.skew-max} reports that, and uses the members' median for expiry. */
+class ClockSkewTest {
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration LIFETIME = Duration.ofMinutes(30);
+    private static final Duration HEARTBEATS = Duration.ofSeconds(3);
+
+    private SimulatedCluster cluster;
+
+    private void start(int nodes) {
+        cluster = SimulatedCluster.start(
+                1,
+                nodes,
+                DynamoConfig.empty().with("cluster.partitions", 16).with("stores.notes.expires-after", "30m"));
+        notes("a").put("k", "old");
+    }
+
+    private Store<String> notes(String node) {
+        return cluster.open(node).store("notes", Codec.utf8(), Reconciler.siblings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "3, -1", "4, 1", "4, -1", "5, 1"})
+    void oneWrongClock_neitherJudgesNorSetsExpiry_evenBeforeTheNextHeartbeat(int nodes, int hours) {
+        start(nodes);
+        notes("a")
+                .put("expired", "v", Option.expiresAt(cluster.clock().instant().minusSeconds(1)));
+        cluster.jumpClock("b", Duration.ofHours(hours));
+
+        assertThat(notes("b").keys()).containsExactly("k");
+        assertThat(notes("b").get("expired").value()).isEmpty();
+        assertUsesTheRightTime("b");
+    }
+
+    @Test
+    void wrongClock_isReportedByItsNodeAlone_untilItIsRight() {
+        start(3);
+        cluster.jumpClock("b", HOUR);
+        cluster.run(HEARTBEATS);
+        Health health = cluster.open("b").health();
+        assertThat(health.serving()).isTrue();
+        assertThat(health.ready()).isFalse();
+        assertThat(health.problem()).contains("ahead of", "clock.skew-max = 30000 ms");
+        assertThat(cluster.open("a").health().ready()).isTrue();
+
+        cluster.jumpClock("b", HOUR.negated());
+        assertThat(cluster.open("b").health().ready()).isTrue();
+    }
+
+    @Test
+    void memberThatIsDown_keepsItsVote() {
+        start(3);
+        cluster.crash("c");
+        cluster.jumpClock("b", HOUR);
+        cluster.run(Duration.ofSeconds(10));
+        assertUsesTheRightTime("b");
+    }
+
+    @Test
+    void memberThatWentDownWithAWrongClock_losesItsVote() {
+        start(3);
+        cluster.jumpClock("c", HOUR);
+        cluster.run(HEARTBEATS);
+        cluster.crash("c");
+        cluster.run(Duration.ofSeconds(10));
+        cluster.jumpClock("b", HOUR);
+        cluster.run(HEARTBEATS);
+        assertKeepsTheValue("a");
+        assertKeepsTheValue("b");
+    }
+
+    @Test
+    void restartWithAWrongClock_expiresNothing() {
+        start(3);
+        cluster.crash("b");
+        cluster.crash("c");
+        cluster.jumpClock("b", HOUR);
+        cluster.restart("b");
+        assertKeepsTheValue("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1})
+    void twoNodesThatDisagree_expireNothingEarly(int hours) {
+        start(2);
+        cluster.jumpClock("b", Duration.ofHours(hours));
+        cluster.run(HEARTBEATS);
+        for (String node : cluster.ids()) {
+            assertThat(cluster.open(node).health().problem()).contains("clock.skew-max");
+            assertKeepsTheValue(node);
+            notes(node).put(node, "v");
+        }
+        cluster.jumpClock("b", Duration.ofHours(-hours));
+        cluster.run(HEARTBEATS);
+        assertThat(notes("a").keys()).containsExactlyInAnyOrder("k", "a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void allClocksJump_theClusterFollows(int nodes) {
+        start(nodes);
+        cluster.ids().forEach(node -> cluster.jumpClock(node, HOUR));
+        cluster.run(HEARTBEATS);
+        assertThat(notes("a").get("k").value()).isEmpty();
+        assertThat(cluster.open("a").health().ready()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1})
+    void retryThroughAWrongClock_hasTheRightLifetime(int hours) {
+        start(3);
+        cluster.jumpClock("b", Duration.ofHours(hours));
+        WriteId made = notes("b").put("other", "v").id();
+        notes("b").put("new", "v", Context.none(), Option.retryOf(new WriteId(made.epochMillis(), 1)));
+        assertHasAFullLifetime("new");
+    }
+
+    private void assertUsesTheRightTime(String node) {
+        assertKeepsTheValue(node);
+        notes(node).put("new", "v");
+        assertHasAFullLifetime("new");
+    }
+
+    private void assertKeepsTheValue(String node) {
+        assertThat(notes(node)
+                        .update("k", old -> Optional.of(old.orElse("") + "+"))
+                        .orElseThrow())
+                .startsWith("old");
+    }
+
+    private void assertHasAFullLifetime(String key) {
+        Instant end = cluster.clock().instant().plus(LIFETIME);
+        assertThat(notes("a").get(key).expiresAt().orElseThrow()).isBetween(end.minusSeconds(1), end.plusSeconds(1));
+    }
+}

@@ -1,0 +1,207 @@
+package io.dynamo.tests.tombstone;
+
+import static io.dynamo.tests.scripted.TestCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.tests.scripted.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A key expires with the last of its siblings, and replicas agree on them even if one has dropped a sibling. */
+class SiblingExpiryTest {
+
+    private static final List<String> NODES = List.of("a", "b", "c");
+    private static final Option BRIEF = Option.expiresAfter(Duration.ofSeconds(10));
+    private static final Option LONG = Option.expiresAfter(Duration.ofSeconds(60));
+    private static final Duration PAST_BRIEF = Duration.ofSeconds(13);
+
+    /** Owners drop expired values, but anti-entropy runs only on demand. */
+    private static TestCluster dropping() {
+        return TestCluster.of(3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "5s");
+    }
+
+    @Test
+    void siblings_expireWithTheLast_forEveryReader() {
+        try (TestCluster cluster = dropping()) {
+            cluster.text("a").put("{g}k", "brief", Context.none(), BRIEF);
+            cluster.text("b").put("{g}k", "long", Context.none(), LONG);
+            Store<String> c = cluster.text("c");
+            List<Integer> watched = new ArrayList<>();
+            c.watch("{g}k", read -> watched.add(read.siblings().size()));
+
+            cluster.time.run(PAST_BRIEF);
+            assertThat(c.get("{g}k").siblings()).containsExactlyInAnyOrder("brief", "long");
+            assertThat(c.scan("{g}").flatMap(entry -> entry.read().siblings().stream()))
+                    .containsExactlyInAnyOrder("brief", "long");
+            assertThat(c.keys()).containsExactly("{g}k");
+
+            cluster.time.run(Duration.ofSeconds(50));
+            assertThat(c.get("{g}k").siblings()).isEmpty();
+            assertThat(c.scan("{g}")).isEmpty();
+            assertThat(c.keys()).isEmpty();
+            assertThat(watched).containsExactly(2, 0);
+            assertThat(cluster.values("a", "{g}k")).containsOnly("(deleted)");
+        }
+    }
+
+    @Test
+    void longestLivedSibling_passesOnTheOthersWhenReplaced_andEndsThemWhenDeleted() {
+        try (TestCluster cluster = dropping()) {
+            Store<String> a = cluster.text("a");
+            a.put("k", "brief", Context.none(), BRIEF);
+            Context longest = a.put("k", "long", Context.none(), LONG).context();
+            cluster.time.run(PAST_BRIEF);
+
+            longest = a.put("k", "longer", longest, LONG).context();
+            assertThat(a.get("k").siblings()).containsExactlyInAnyOrder("brief", "longer");
+
+            a.delete("k", longest);
+            assertThat(a.get("k").siblings()).isEmpty();
+            cluster.time.run(SECOND.multipliedBy(2));
+            assertThat(cluster.values("b", "k")).containsOnly("(deleted)");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void blindPut_toAnExpiredKey_bringsNothingBack(String coordinator) {
+        try (TestCluster cluster = dropping()) {
+            expireButKeepOnB(cluster);
+            cluster.text(coordinator).put("k", "new", Context.none());
+            assertThat(cluster.text("c").get("k", Option.r(3)).siblings()).containsExactly("new");
+        }
+    }
+
+    @Test
+    void extension_byACoordinatorThatIsSlightlyAhead_keepsAConcurrentChange() {
+        try (TestCluster cluster = dropping()) {
+            cluster.setClock("b", Duration.ofSeconds(20));
+            cluster.restart("b");
+            cluster.link();
+            Context read =
+                    cluster.text("a").put("k", "first", Context.none(), BRIEF).context();
+            cluster.text("a").put("k", "brief", read, BRIEF, Option.w(3));
+            cluster.text("b").put("k", "long", read, LONG);
+            cluster.time.run(PAST_BRIEF);
+            assertThat(cluster.text("c").get("k").siblings()).containsExactlyInAnyOrder("brief", "long");
+        }
+    }
+
+    @Test
+    void readRepair_ofAnExpiredKey_doesNotUndoADrop() {
+        try (TestCluster cluster = dropping()) {
+            expireButKeepOnB(cluster);
+            assertThat(cluster.text("a").get("k", Option.r(3)).siblings()).isEmpty();
+            cluster.time.run(Duration.ofMillis(10));
+            assertThat(cluster.values("a", "k")).containsExactly("(deleted)");
+        }
+    }
+
+    private static void expireButKeepOnB(TestCluster cluster) {
+        cluster.restart("b", "tombstones.purge-interval", "off");
+        cluster.link();
+        cluster.text("a").put("k", "brief", Context.none(), BRIEF);
+        cluster.time.run(PAST_BRIEF);
+        assertThat(cluster.values("a", "k")).containsExactly("(deleted)");
+        assertThat(cluster.values("b", "k")).containsExactly("brief");
+    }
+
+    @Test
+    void ownerThatMissedTheLongerSibling_getsTheDroppedOneBack() {
+        try (TestCluster cluster = dropping()) {
+            cluster.text("a").put("k", "brief", Context.none(), BRIEF, Option.w(3));
+            cluster.network.lose(message -> message.touches("c"));
+            cluster.text("a").put("k", "long", Context.none(), LONG);
+            cluster.time.run(PAST_BRIEF);
+            assertThat(cluster.values("c", "k")).containsExactly("(deleted)");
+
+            cluster.network.heal();
+            cluster.link();
+            assertThat(cluster.text("c").get("k").siblings()).containsExactlyInAnyOrder("brief", "long");
+            assertRestored(cluster);
+        }
+    }
+
+    @Test
+    void droppedSibling_isRestoredByAntiEntropy() {
+        try (TestCluster cluster = dropping()) {
+            dropOnlyOnC(cluster, "long");
+            for (int partition = 0; partition < cluster.core("c").partitions(); partition++) {
+                cluster.core("c").compareNow(partition, result -> {});
+            }
+            assertRestored(cluster);
+        }
+    }
+
+    /** Replicas answer a read of a large record with its digest. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5_000})
+    void droppedSibling_isRestoredByReadRepair_andReachesAWatch(int length) {
+        try (TestCluster cluster = dropping()) {
+            dropOnlyOnC(cluster, "l".repeat(length));
+            List<Integer> watched = new ArrayList<>();
+            cluster.text("c").watch("k", read -> watched.add(read.siblings().size()), Option.r(1));
+
+            assertThat(cluster.text("c").get("k").siblings()).contains("brief");
+            assertRestored(cluster);
+            cluster.time.run(Duration.ofSeconds(6));
+            assertThat(watched).containsExactly(1, 2);
+        }
+    }
+
+    /** Leaves all owners with the same dots, but c without the value of one. */
+    private static void dropOnlyOnC(TestCluster cluster, String longLived) {
+        cluster.network.lose(message -> message.is(PutReplicaRequest.class));
+        cluster.text("a").put("k", "brief", Context.none(), BRIEF, Option.w(1));
+        cluster.text("b").put("k", longLived, Context.none(), LONG, Option.w(1));
+        var brief = new PutReplicaRequest("notes", new byte[] {'k'}, cluster.held("a", "k"), false);
+        var longer = new PutReplicaRequest("notes", new byte[] {'k'}, cluster.held("b", "k"), false);
+        // The coordinators forget that the others have missed these writes.
+        cluster.restart("a");
+        cluster.restart("b");
+        cluster.network.heal();
+        cluster.link();
+        cluster.inject("a", "b", brief);
+        cluster.inject("a", "c", brief);
+        cluster.inject("b", "a", longer);
+        cluster.time.run(PAST_BRIEF);
+        cluster.inject("b", "c", longer);
+        cluster.time.run(SECOND);
+        assertThat(cluster.values("c", "k")).containsExactly("(deleted)", longLived);
+    }
+
+    private static void assertRestored(TestCluster cluster) {
+        cluster.time.run(SECOND.multipliedBy(3));
+        NODES.forEach(id -> assertThat(cluster.values(id, "k")).hasSize(2).contains("brief"));
+    }
+
+    @Test
+    void lastWriteWins_loser_doesNotKeepTheWinnerOnDisk() {
+        try (TestCluster cluster = dropping()) {
+            Store<String> a = cluster.node("a").store("latest", TestCluster.TEXT, Reconciler.lastWriteWins());
+            Store<String> b = cluster.node("b").store("latest", TestCluster.TEXT, Reconciler.lastWriteWins());
+            cluster.network.hold(message -> message.is(PutReplicaRequest.class));
+            b.put("k", "loser", Context.none(), Option.w(1));
+            cluster.time.run(Duration.ofMillis(10));
+            a.put("k", "winner", Context.none(), Option.w(1), BRIEF);
+            cluster.network.heal();
+            assertThat(a.get("k", Option.r(3)).value()).contains("winner");
+
+            cluster.time.run(PAST_BRIEF);
+            assertThat(a.get("k", Option.r(3)).value()).isEmpty();
+            assertThat(cluster.held("a", "latest", "k").versions())
+                    .extracting(Version::valueBytes)
+                    .containsExactlyInAnyOrder(0, "loser".length());
+        }
+    }
+}
