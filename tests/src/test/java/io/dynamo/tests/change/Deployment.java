@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Runs nodes as an operator does: each from its configuration, on a port and an engine that a test chooses. */
@@ -96,14 +97,24 @@ final class Deployment {
         return nodes.get(id).isDone() && node(id).health().ready();
     }
 
+    /** Waits until a restored node is ready or has stopped, and returns whether it has refused its snapshot. */
+    boolean refusesItsSnapshot(String id) {
+        await(() -> isReady(id) || !node(id).health().live());
+        return node(id).health().problem().contains("storage.accept-snapshot");
+    }
+
     void run(Duration duration) {
         hosts.runTo(hosts.now().plus(duration));
     }
 
     /** Waits until the running nodes are ready, and are all the members. */
     void awaitReady() {
+        await(() -> running().stream().allMatch(id -> isReady(id) && members(id).equals(running())));
+    }
+
+    private void await(BooleanSupplier condition) {
         Duration end = hosts.now().plus(LIMIT);
-        while (!running().stream().allMatch(id -> isReady(id) && members(id).equals(running()))) {
+        while (!condition.getAsBoolean()) {
             assertThat(hosts.now()).as(this::problems).isLessThan(end);
             run(Duration.ofMillis(100));
         }

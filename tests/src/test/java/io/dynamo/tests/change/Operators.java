@@ -3,6 +3,9 @@ package io.dynamo.tests.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Context;
+import io.dynamo.api.Option;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Move;
@@ -37,6 +40,7 @@ public final class Operators {
     private static final int N = 3;
     private static final int MEMBERS_MAX = 5;
     private static final String TEST_PREFIX = "test-";
+    private static final Duration PURGED_WITHIN = Duration.ofSeconds(95);
 
     /** A copy of a directory, and the directory that it was taken from. */
     private record Backup(TestEngine copy, TestEngine original) {}
@@ -49,6 +53,8 @@ public final class Operators {
     private final CheckedLoad load;
     private final DeployedStores stores;
     private final Map<String, Backup> backups = new TreeMap<>();
+    // The keys that must stay deleted.
+    private final List<String> deleted = new ArrayList<>();
     private final Story story;
     private List<String> seeds = List.of();
     private char nextId = 'a';
@@ -84,7 +90,7 @@ public final class Operators {
             all.add(this::contradictAStore);
         }
         if (!isInMemory) {
-            all.addAll(List.of(this::restoreABackup, this::changeAllAddresses));
+            all.addAll(List.of(this::restoreABackup, this::restoreSnapshots, this::changeAllAddresses));
         }
         return all;
     }
@@ -95,7 +101,11 @@ public final class Operators {
         test.stop("a", "b", "c");
         found();
         for (int i = 0; i < MISTAKES; i++) {
+            String doomed = writeKeyToDelete();
             backUp(some(1).get(0));
+            if (random.nextInt(4) == 0) {
+                deleteAndPurge(doomed);
+            }
             roughenTheNetwork();
             load.survive(1);
             List<Runnable> mistakes = mistakes();
@@ -106,6 +116,9 @@ public final class Operators {
             hosts.network(SimulationProfile.calm().network());
             load.settle();
             stores.settle();
+            assertThat(live.found(some(1).get(0), deleted, Option.askAll()))
+                    .as("deleted keys")
+                    .isEmpty();
         }
     }
 
@@ -193,8 +206,10 @@ public final class Operators {
     }
 
     private void restoreABackup() {
-        String id = some(1).get(0);
-        backUp(id);
+        String id = shuffled(live.running()).stream()
+                .filter(backups::containsKey)
+                .findFirst()
+                .orElseThrow();
         Backup backup = backups.remove(id);
         boolean isReplaced = backup.original() != live.engines.get(id);
         maybeCut();
@@ -204,10 +219,75 @@ public final class Operators {
         start(id);
         if (isReplaced) {
             pause();
-            live.stop(id);
-            live.engines.remove(id);
-            start(id);
+            startEmpty(id);
+        } else if (live.refusesItsSnapshot(id)) {
+            if (random.nextBoolean()) {
+                startEmpty(id);
+            } else {
+                live.stop(id);
+                acceptSnapshots(List.of(id));
+            }
         }
+    }
+
+    private void startEmpty(String id) {
+        story.note(id + " starts on an empty directory");
+        live.stop(id);
+        live.engines.remove(id);
+        start(id);
+    }
+
+    /** Restores some or all nodes from snapshots, with a purge between them. No client writes meanwhile, so no key may be lost. */
+    private void restoreSnapshots() {
+        hosts.network(SimulationProfile.calm().network());
+        load.settle();
+        String doomed = writeKeyToDelete();
+        List<String> ids = some(2 + random.nextInt(live.running().size() - 1));
+        String lastBeforePurge = ids.get(random.nextInt(ids.size()));
+        Map<String, TestEngine> snapshots = new TreeMap<>();
+        for (String id : ids) {
+            story.note(id + " gets a snapshot");
+            snapshots.put(id, live.engines.get(id).copy());
+            if (id.equals(lastBeforePurge)) {
+                deleteAndPurge(doomed);
+            }
+        }
+        roughenTheNetwork();
+        ids.forEach(live::stop);
+        live.engines.putAll(snapshots);
+        if (random.nextBoolean()) {
+            story.note(ids + " start on their snapshots without the setting");
+            ids.forEach(this::start);
+            pause();
+            ids.forEach(live::stop);
+        }
+        acceptSnapshots(ids);
+    }
+
+    /** Starts stopped nodes with the setting, and removes it again once they are ready. */
+    private void acceptSnapshots(List<String> ids) {
+        story.note(ids + " start with storage.accept-snapshot");
+        deleted.clear();
+        for (String id : shuffled(ids)) {
+            live.start(id, live.ports.get(id), "storage.accept-snapshot", "true");
+            maybeCut();
+            pause();
+        }
+        ids.forEach(id -> restart(id, new String[0]));
+    }
+
+    private String writeKeyToDelete() {
+        String key = "doomed-" + hosts.now().toMillis();
+        hosts.await(live.notes(some(1).get(0)).put(key, "value", Context.none(), Option.w(N)));
+        return key;
+    }
+
+    private void deleteAndPurge(String key) {
+        story.note(key + " is deleted and purged");
+        AsyncStore<String> notes = live.notes(some(1).get(0));
+        hosts.await(notes.delete(key, hosts.await(notes.get(key, Option.r(N))).context()));
+        deleted.add(key);
+        live.run(PURGED_WITHIN);
     }
 
     private void changeAllAddresses() {
