@@ -4,6 +4,7 @@ import static io.dynamo.testkit.ChildProcess.patiently;
 
 import com.google.protobuf.ByteString;
 import io.dynamo.client.proto.AdminGrpc;
+import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.client.proto.HealthRequest;
@@ -75,6 +76,15 @@ final class NodeClient implements AutoCloseable {
 
     void add(String key, String item) {
         put(get(key), item);
+    }
+
+    void delete(String key) {
+        limited(KeyValueGrpc.newBlockingStub(channel))
+                .delete(DeleteRequest.newBuilder()
+                        .setStore(STORE)
+                        .setKey(key)
+                        .setSeen(get(key).seen())
+                        .build());
     }
 
     Membership members() {

@@ -65,10 +65,12 @@ final class Processes implements Cluster, AutoCloseable {
         Stream.of(ids).forEach(this::awaitServing);
     }
 
-    /** Launches a process with its previous settings and data. */
-    ChildProcess launch(String name) {
+    /** Launches a process with its data and its usual settings, and with further ones for this start only. */
+    ChildProcess launch(String name, String... further) {
+        List<String> all = new ArrayList<>(settings.get(name));
+        all.addAll(List.of(further));
         List<String> command = new ArrayList<>(machines.launcher(name));
-        command.addAll(DynamoJar.command(settings.get(name), "serve"));
+        command.addAll(DynamoJar.command(all, "serve"));
         processes.put(name, new ChildProcess(directory, command));
         return process(name);
     }
