@@ -36,12 +36,14 @@ public final class MedianClock {
     }
 
     /**
-     * Records a member's clock from its answer to a heartbeat. The answer may be as old as the round trip, so a
-     * difference that this delay can explain is not counted as skew.
+     * Records a member's clock from its answer to a heartbeat. The answer may be as old as the round trip, so the previous
+     * reading moves only by what this delay cannot explain. The first reading starts from this node's time.
      */
     public void heard(String member, long wallMillis, long roundTripNanos) {
+        long now = monotonicMillis();
+        long expected = now + offsetsMillis.getOrDefault(member, millis() - now);
         long latest = wallMillis + TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
-        offsetsMillis.put(member, clamp(runtime.wallMillis(), wallMillis, latest) - monotonicMillis());
+        offsetsMillis.put(member, clamp(expected, wallMillis, latest) - now);
         publish();
     }
 

@@ -11,8 +11,10 @@ import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.Health;
 import io.dynamo.testkit.SimulatedCluster;
+import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +90,21 @@ class ClockSkewTest {
         cluster.run(HEARTBEATS);
         assertKeepsTheValue("a");
         assertKeepsTheValue("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void lateAnswersToHeartbeats_doNotShiftTheTime(int hours) {
+        try (TestCluster scripted = TestCluster.unstarted(3, "clock.skew-max", "2s")) {
+            scripted.setClock("b", Duration.ofHours(hours));
+            List.of("a", "b", "c").forEach(id -> scripted.start(id));
+            scripted.link();
+            scripted.network.slow(
+                    message -> message.touches("b"), Duration.ofSeconds(5).toNanos());
+            scripted.time.run(Duration.ofSeconds(15));
+            long right = scripted.core("a").runtime().wallMillis();
+            assertThat(scripted.core("b").clock().millis()).isBetween(right - 100, right + 100);
+        }
     }
 
     @Test
