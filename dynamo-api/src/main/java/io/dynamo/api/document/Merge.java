@@ -35,8 +35,8 @@ final class Merge {
 
         Set<Long> removedFromA = removedBases(a);
         Set<Long> removedFromB = removedBases(b);
-        Set<String> paths = new HashSet<>(a.slots.keySet());
-        paths.addAll(b.slots.keySet());
+        List<String> paths = new ArrayList<>(a.slots.keySet());
+        b.slots.keySet().stream().filter(path -> !a.slots.containsKey(path)).forEach(paths::add);
         for (String path : paths) {
             Slot ofA = a.slot(path);
             Slot ofB = b.slot(path);
@@ -45,7 +45,9 @@ final class Merge {
             List<Cell> cells = join(ofA.cells(), ofB.cells(), Cell.ORDER, (tree, cell) -> tree.hasSeen(cell.dot()));
             List<Share> shares = join(ofA.shares(), ofB.shares(), Share.ORDER, this::hasSeen);
             // Unsigned, so that any base wins over none.
-            merged.put(path, new Slot(cells, Long.compareUnsigned(baseA, baseB) >= 0 ? baseA : baseB, shares));
+            Slot slot = new Slot(cells, Long.compareUnsigned(baseA, baseB) >= 0 ? baseA : baseB, shares);
+            // Most slots are unchanged, and sharing them saves memory.
+            merged.put(path, slot.equals(ofA) ? ofA : slot.equals(ofB) ? ofB : slot);
         }
         return merged;
     }

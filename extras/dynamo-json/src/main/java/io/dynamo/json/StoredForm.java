@@ -8,6 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Defines how JSON is stored in a document (ADR 0050).
@@ -44,14 +45,20 @@ final class StoredForm {
         }
         if (isSet(document, path)) {
             ArrayNode elements = Jackson.NODES.arrayNode();
-            document.children(path).forEach(name -> elements.add(parse(name)));
+            document.children(path).forEach(name -> elements.add(whole(name)));
             return elements;
         }
-        JsonNode value = document.get(path).map(StoredForm::parse).orElse(initial);
+        JsonNode value = document.get(path).map(StoredForm::whole).orElse(initial);
         long sum = document.sum(path);
         return sum != 0 && isCount(value)
                 ? Jackson.NODES.numberNode(count(value).add(BigInteger.valueOf(sum)))
                 : value;
+    }
+
+    /** Keeps a list or an object that is one value as text. Its tree may need 50 times the memory. */
+    private static JsonNode whole(String text) {
+        JsonNode value = parse(text);
+        return value.isEmpty() ? value : Jackson.NODES.rawValueNode(new RawValue(Jackson.text(value)));
     }
 
     /** A document may hold any text; invalid JSON is shown as a string. */
