@@ -68,7 +68,7 @@ class DocumentsServiceTest {
     @Test
     void get_saysThatItsSessionHasExpired_andCanAskEveryMember() throws Exception {
         Function<Boolean, ByteStore.Siblings> read = isExpired ->
-                new ByteStore.Siblings(List.of(), Context.none(), true, isExpired, List.of(), null, 0, null);
+                new ByteStore.Siblings(List.of(), Context.none(), true, isExpired, List.of(), null, 0, List.of());
         ByteStore stale = proxy(ByteStore.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "get" -> CompletableFuture.completedFuture(read.apply(true));
             case "getComplete" -> CompletableFuture.completedFuture(new ByteStore.CompleteRead(read.apply(false), 0));

@@ -196,7 +196,7 @@ class SharedWriteTest {
 
     @Test
     void forbiddenWrite_isNotRepeated_andEachUpdateLearnsWhy() {
-        var missing = new ByteStore.Siblings(List.of(), Context.none(), true, false, List.of(), null, 0, null);
+        var missing = new ByteStore.Siblings(List.of(), Context.none(), true, false, List.of(), null, 0, List.of());
         List<ByteStore.Attempt> attempts = new ArrayList<>();
         InvocationHandler readOnly = (proxy, method, arguments) -> switch (method.getName()) {
             case "get" -> CompletableFuture.completedFuture(missing);
