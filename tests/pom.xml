@@ -26,12 +26,11 @@
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
     </dependency>
-    <!-- The snippets of the documents need these three. -->
     <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-json</artifactId>
-      <scope>test</scope>
     </dependency>
+    <!-- The snippets of the documents need these two. -->
     <dependency>
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-storage-rocksdb</artifactId>

@@ -17,7 +17,11 @@ import java.util.TreeSet;
  */
 public final class History {
 
+    /** Counts the exemptions that the checkers of this history apply. */
+    public final Exemptions exemptions = new Exemptions();
+
     final List<WriteEvent> writes = new ArrayList<>();
+    final Set<Integer> restoredAfterPurge = new TreeSet<>();
     final List<ReadEvent> reads = new ArrayList<>();
     final Map<String, ReadEvent> finals = new TreeMap<>();
     /** Writes that two coordinators executed, each with the later writes whose clients had seen its repeat. */
@@ -25,6 +29,7 @@ public final class History {
 
     private final Map<Integer, List<LateRepeat>> lateRepeats = new TreeMap<>();
     private final List<Destruction> destructions = new ArrayList<>();
+    private final Set<Integer> withoutCopy = new TreeSet<>();
     private final List<Absence> absences = new ArrayList<>();
     private final List<Timeline.Line> happenings = new ArrayList<>();
     private final TreeMap<String, Rules> rules = new TreeMap<>();
@@ -142,6 +147,16 @@ public final class History {
         destructions.add(new Destruction(node, nanos));
     }
 
+    /** Records that a fault left no copy of a write on any disk. */
+    public void lostEveryCopy(WriteEvent write) {
+        withoutCopy.add(write.number);
+    }
+
+    /** Records that a value was purged, but is on a snapshot that the operator has accepted. */
+    public void restoredAfterPurge(WriteEvent write) {
+        restoredAfterPurge.add(write.number);
+    }
+
     /** Records that a node lost all its copies. It answers no reads until they are restored. */
     public void wiped(String node, long nanos) {
         restored(node, nanos);
@@ -186,10 +201,10 @@ public final class History {
      * Counts the nodes that lost copies since a write began, including those that restored them. Each may have
      * acknowledged the write as a fallback.
      */
-    public int destroyedSince(WriteEvent write) {
-        SortedSet<String> lost = destroyed(write);
+    public int destroyedSince(long nanos) {
+        SortedSet<String> lost = destroyedNodes(nanos);
         for (Absence absence : absences) {
-            if (absence.fromNanos() >= write.beganNanos) {
+            if (absence.fromNanos() >= nanos) {
                 lost.add(absence.node());
             }
         }
@@ -201,14 +216,14 @@ public final class History {
      *
      * @return false if it still has every copy that it acknowledged since
      */
-    public boolean isDestroyedSince(String node, WriteEvent write) {
-        return destroyed(write).contains(node);
+    public boolean isDestroyedSince(String node, long nanos) {
+        return destroyedNodes(nanos).contains(node);
     }
 
-    private SortedSet<String> destroyed(WriteEvent write) {
+    private SortedSet<String> destroyedNodes(long sinceNanos) {
         SortedSet<String> lost = new TreeSet<>();
         for (Destruction destruction : destructions) {
-            if (destruction.nanos() >= write.beganNanos) {
+            if (destruction.nanos() >= sinceNanos) {
                 lost.add(destruction.node());
             }
         }
@@ -216,14 +231,17 @@ public final class History {
     }
 
     /**
-     * Returns whether enough copies of a write survived, so that losing it is a violation. A wiped owner restores its
-     * copies from the other owners, unless all were wiped at once. Copies on fallbacks are not restored.
+     * Returns whether losing a write is a violation: a copy of it survived every fault, or fewer than W nodes lost data. A wiped
+     * owner restores its copies from the other owners, unless all were wiped at once. Copies on fallbacks are not restored.
      */
     boolean mustSurvive(WriteEvent write) {
+        if (!withoutCopy.contains(write.number)) {
+            return true;
+        }
         Rules promise = rules(write.key);
         return ownerCopies(write) < promise.w()
-                ? destroyedSince(write) < promise.w()
-                : destroyed(write).size() + mostAbsentAtOnce(write, Long.MAX_VALUE) < promise.w();
+                ? destroyedSince(write.beganNanos) < promise.w()
+                : destroyedNodes(write.beganNanos).size() + mostAbsentAtOnce(write, Long.MAX_VALUE) < promise.w();
     }
 
     /** Returns a write and all writes that it has seen, directly or indirectly. */

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * <li>I12: in a last-write-wins store, one value wins.
  * </ul>
  *
- * <p>A guarantee is not checked where the faults destroyed more copies than it allows for.
+ * <p>Each departure from them needs an {@link Exemption}.
  */
 public final class HistoryChecker {
 
@@ -58,7 +58,7 @@ public final class HistoryChecker {
         }
         checkSession(read, past(read.allRoots()));
         for (int value : read.values()) {
-            checkDominated(read.key(), value, ableToReplace(value, read.roots()), where);
+            checkDominated(read.key(), value, read.roots(), ableToReplace(value, read.roots()), where);
         }
         checkFresh(read);
     }
@@ -97,19 +97,23 @@ public final class HistoryChecker {
             // A repeat whose write id was forgotten stays as a sibling until a write has seen it (ADR 0004).
             Collection<Integer> successors =
                     history.isIdForgotten(value) ? ableToReplace(value, end.roots()) : end.roots();
-            checkDominated(end.key(), value, successors, "in the end");
+            checkDominated(end.key(), value, end.roots(), successors, "in the end");
         }
     }
 
     private boolean mustSurvive(WriteEvent write) {
-        return history.mustSurvive(write);
+        return !history.exemptions.applies(Exemption.ALL_COPIES_DESTROYED, !history.mustSurvive(write));
+    }
+
+    private boolean isRestored(int value) {
+        return history.exemptions.applies(Exemption.ACCEPTED_SNAPSHOT, history.restoredAfterPurge.contains(value));
     }
 
     /** I6: the read returns each write that was acknowledged before, or a successor of it. */
     private void checkFresh(ReadEvent read) {
         Set<Integer> known = past(read.allRoots());
-        for (WriteEvent write : mustBeSeenBy(read)) {
-            if (!known.contains(write.number)) {
+        for (WriteEvent write : acknowledgedBefore(read)) {
+            if (!known.contains(write.number) && mustSee(read, write)) {
                 add("I6", read.key(), missed(read, write) + " and did not see it");
             }
         }
@@ -120,12 +124,15 @@ public final class HistoryChecker {
      * overwritten.
      */
     private void checkFreshWinner(ReadEvent read) {
-        for (WriteEvent write : mustBeSeenBy(read)) {
-            if (read.allRoots().isEmpty()) {
+        for (WriteEvent write : acknowledgedBefore(read)) {
+            if (read.allRoots().isEmpty() && mustSee(read, write)) {
                 add("I6", read.key(), missed(read, write) + " and saw nothing");
             }
             for (int value : read.values()) {
-                if (value != write.number && past(List.of(write.number)).contains(value)) {
+                if (value != write.number
+                        && past(List.of(write.number)).contains(value)
+                        && mustSee(read, write)
+                        && !isRestored(value)) {
                     add("I6", read.key(), missed(read, write) + " and saw #" + value + ", which it has overwritten");
                 }
             }
@@ -155,23 +162,21 @@ public final class HistoryChecker {
         }
     }
 
-    /**
-     * Returns the writes that the read must see: at least one owner both acknowledged the write and answered the read.
-     */
-    private List<WriteEvent> mustBeSeenBy(ReadEvent read) {
-        History.Rules rules = history.rules(read.key());
-        int answered = owners(rules, read.answered());
-        List<WriteEvent> writes = new ArrayList<>();
-        for (WriteEvent write : history.writes) {
-            if (write.key.equals(read.key())
-                    && write.okNanos() < read.beganNanos()
-                    && history.ownersDestroyed(read.key(), write.beganNanos, read.endedNanos())
-                            < answered + history.ownerCopies(write) - write.replicas()
-                    && history.mostAbsentAtOnce(write, read.endedNanos()) < history.ownerCopies(write)) {
-                writes.add(write);
-            }
-        }
-        return writes;
+    private List<WriteEvent> acknowledgedBefore(ReadEvent read) {
+        return history.writes.stream()
+                .filter(write -> write.key.equals(read.key()) && write.okNanos() < read.beganNanos())
+                .toList();
+    }
+
+    /** Returns whether at least one owner has acknowledged the write, has kept it, and has answered the read. */
+    private boolean mustSee(ReadEvent read, WriteEvent write) {
+        int overlap =
+                owners(history.rules(read.key()), read.answered()) + history.ownerCopies(write) - write.replicas();
+        return !history.exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, overlap <= 0)
+                && !history.exemptions.applies(
+                        Exemption.READ_AFTER_DATA_LOSS,
+                        history.ownersDestroyed(read.key(), write.beganNanos, read.endedNanos()) >= overlap
+                                || history.mostAbsentAtOnce(write, read.endedNanos()) >= history.ownerCopies(write));
     }
 
     /**
@@ -211,9 +216,13 @@ public final class HistoryChecker {
     }
 
     /** The other half of I3: an overwritten value does not appear beside its successor. */
-    private void checkDominated(String key, int value, Collection<Integer> beside, String where) {
+    private void checkDominated(
+            String key, int value, Collection<Integer> beside, Collection<Integer> ableToReplace, String where) {
         for (int other : beside) {
-            if (other != value && past(List.of(other)).contains(value)) {
+            if (other != value
+                    && past(List.of(other)).contains(value)
+                    && !history.exemptions.applies(Exemption.EXECUTED_TWICE, !ableToReplace.contains(other))
+                    && !isRestored(value)) {
                 add("I3", key, "value #" + value + " stands beside #" + other + ", which has overwritten it, " + where);
             }
         }
@@ -229,19 +238,25 @@ public final class HistoryChecker {
     private void checkWinner(ReadEvent end) {
         for (int value : end.values()) {
             for (WriteEvent write : history.writes) {
-                if (!write.key.equals(end.key())
-                        || write.number == value
-                        || write.outcome() != Outcome.OK
-                        || !mustSurvive(write)) {
+                if (!write.key.equals(end.key()) || write.number == value || write.outcome() != Outcome.OK) {
                     continue;
                 }
-                String winner = "value #" + value + " wins in the end although #" + write.number;
-                if (past(List.of(write.number)).contains(value)) {
-                    add("I12", end.key(), winner + " had seen it and was acknowledged");
-                } else if (value >= 0
-                        && value < history.writes.size()
-                        && write.beganNanos - history.writes.get(value).okNanos() > history.skewNanosMax) {
-                    add("I12", end.key(), winner + " began after it was acknowledged, and was acknowledged, too");
+                boolean hadSeenIt = past(List.of(write.number)).contains(value);
+                long laterNanos = value >= 0 && value < history.writes.size()
+                        ? write.beganNanos - history.writes.get(value).okNanos()
+                        : 0;
+                boolean mustWin = hadSeenIt
+                        || laterNanos > 0
+                                && !history.exemptions.applies(
+                                        Exemption.CLOCKS_CHOOSE_THE_WINNER, laterNanos <= history.skewNanosMax);
+                if (mustWin && mustSurvive(write) && !isRestored(value)) {
+                    add(
+                            "I12",
+                            end.key(),
+                            "value #" + value + " wins in the end although #" + write.number
+                                    + (hadSeenIt
+                                            ? " had seen it and was acknowledged"
+                                            : " began after it was acknowledged, and was acknowledged, too"));
                 }
             }
         }

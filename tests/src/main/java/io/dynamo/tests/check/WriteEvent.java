@@ -96,6 +96,11 @@ public final class WriteEvent {
         return number;
     }
 
+    /** Returns the time of the first attempt. */
+    public long beganNanos() {
+        return beganNanos;
+    }
+
     /** Returns the key that was written. */
     public String key() {
         return key;

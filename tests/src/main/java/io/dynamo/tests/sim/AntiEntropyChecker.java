@@ -3,13 +3,10 @@ package io.dynamo.tests.sim;
 import io.dynamo.core.antientropy.ExchangeResult;
 import io.dynamo.core.antientropy.ExchangeResult.State;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,40 +44,30 @@ final class AntiEntropyChecker {
             return;
         }
         Duration since = Duration.ofNanos(cluster.scheduler().nowNanos() - healedNanos);
-        cluster.runUntil(() -> differing(cluster, plan).isEmpty(), HEALING.minus(since));
-        differing(cluster, plan)
+        ConvergencePhase.poll(cluster, () -> differing().isEmpty(), HEALING.minus(since));
+        differing()
                 .forEach(key ->
                         checker.violated("I4 " + key + ": its owners' disks differ " + HEALING + " after the faults"));
-        if (differing(cluster, plan).isEmpty()) {
+        if (differing().isEmpty()) {
             nextPassRepairsNothing();
         }
     }
 
     /** Returns the keys whose records differ between the disks of their owners. */
-    static List<String> differing(VirtualCluster cluster, Plan plan) {
-        return differing(cluster, plan, set -> set);
+    private List<String> differing() {
+        return differing(checker.disks, plan, set -> set);
     }
 
     /** Returns the keys of which some part of the records differs. */
-    static List<String> differing(VirtualCluster cluster, Plan plan, UnaryOperator<VersionSet> part) {
-        List<String> differing = new ArrayList<>();
-        for (String key : Simulation.keys(plan)) {
-            String store = key.substring(0, key.indexOf('/'));
-            List<String> owners = cluster.members()
-                    .owners(
-                            store,
-                            key.substring(store.length() + 1),
-                            plan.profile().shape().n());
-            long different = owners.stream()
-                    .map(owner -> part.apply(onDisk(cluster, plan, owner, key)).encoded())
-                    .map(ByteBuffer::wrap)
-                    .distinct()
-                    .count();
-            if (different > 1) {
-                differing.add(key);
-            }
-        }
-        return differing;
+    static List<String> differing(Disks disks, Plan plan, UnaryOperator<VersionSet> part) {
+        return plan.allKeys().stream()
+                .filter(key -> disks.owners(key).stream()
+                                .map(owner -> ByteBuffer.wrap(
+                                        part.apply(disks.record(owner, key)).encoded()))
+                                .distinct()
+                                .count()
+                        > 1)
+                .toList();
     }
 
     private void nextPassRepairsNothing() {
@@ -111,15 +98,5 @@ final class AntiEntropyChecker {
             checker.violated("I4 only " + results.size() + " of " + all + " comparisons ended within " + PASS);
         }
         return results.stream().filter(result -> result.state() != State.EQUAL).toList();
-    }
-
-    static VersionSet onDisk(VirtualCluster cluster, Plan plan, String owner, String key) {
-        String store = key.substring(0, key.indexOf('/'));
-        byte[] bytes = key.substring(store.length() + 1).getBytes(StandardCharsets.UTF_8);
-        int partitions = SimulatedSettings.partitions(plan.profile().shape());
-        byte[] record = cluster.machine(owner)
-                .disk
-                .shown(KeySpace.RECORDS, StoredKey.of(store, bytes, partitions).bytes());
-        return record == null ? VersionSet.EMPTY : DotLedger.setIn(record);
     }
 }

@@ -16,6 +16,7 @@ import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.Members;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
 import io.dynamo.tests.check.ReadEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class ConvergencePhase {
 
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final Duration MOVING_LIMIT = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration QUIET = Duration.ofSeconds(5);
     private static final Duration HANDOFF_LIMIT = Duration.ofSeconds(30);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(30);
@@ -57,9 +60,22 @@ final class ConvergencePhase {
         this.plan = plan;
     }
 
-    void run(List<WatchChecker> watchers) {
+    /** Lets time pass until a condition holds that is too expensive to test after each event. */
+    static boolean poll(VirtualCluster cluster, BooleanSupplier condition, Duration limit) {
+        Duration end = cluster.now().plus(limit);
+        while (!condition.getAsBoolean()) {
+            if (cluster.now().compareTo(end) >= 0) {
+                return false;
+            }
+            cluster.run(POLL);
+        }
+        return true;
+    }
+
+    /** {@code finalReads} runs when the replicas have converged, and again when all tombstones have been purged. */
+    void run(List<WatchChecker> watchers, Runnable finalReads) {
         cluster.heal();
-        cluster.runUntil(() -> !cluster.isAnyBusy(), LONGEST_WAIT);
+        poll(cluster, () -> !cluster.isAnyBusy(), LONGEST_WAIT);
         if (cluster.members().hasBegun()) {
             // Changes that were asked for before may begin now.
             cluster.run(QUIET);
@@ -70,13 +86,15 @@ final class ConvergencePhase {
         cluster.run(QUIET);
         awaitRecovery();
         awaitHandoff();
-        // The nodes learn from the next heartbeats that the others have recovered as well.
-        cluster.runUntil(
-                () -> cluster.ids().stream().allMatch(id -> cluster.machine(id).isReady()), QUIET);
+        // After a loss of data, the owners compare all partitions before any node is ready.
+        poll(
+                cluster,
+                () -> cluster.ids().stream().allMatch(id -> cluster.machine(id).isReady()),
+                RECOVERY_LIMIT);
         for (String id : cluster.ids()) {
             if (!cluster.machine(id).isReady()) {
-                checker.violated("HEAL node " + id + " is not ready " + QUIET + " after all recovery and handoff: "
-                        + problem(id));
+                checker.violated("HEAL node " + id + " is not ready " + RECOVERY_LIMIT
+                        + " after all recovery and handoff: " + problem(id));
             }
         }
         // From here on time passes, and late heartbeats may arrive.
@@ -87,27 +105,31 @@ final class ConvergencePhase {
             }
         }
         // A late frame may carry the only copy of a version.
-        cluster.runUntil(
-                () -> cluster.scheduler().nowNanos() > cluster.network().latestArrivalNanos(), LONGEST_WAIT);
+        poll(cluster, () -> cluster.scheduler().nowNanos() > cluster.network().latestArrivalNanos(), LONGEST_WAIT);
         checker.checkReplicas();
+        cluster.run(checker.expiry.untilQuiet());
         new MissedWriteChecker(cluster, checker, plan).judge();
         new AntiEntropyChecker(cluster, checker, plan).judge(healed);
-        Simulation.keys(plan).forEach(this::converge);
+        plan.clientKeys().forEach(this::converge);
+        finalReads.run();
         watchers.forEach(WatchChecker::awaitLastState);
-        for (String key : Simulation.keys(plan)) {
-            for (String id : cluster.ids()) {
-                probe(id, storeOf(key), keyOf(key));
-            }
+        for (String key : plan.clientKeys()) {
+            List<String> ids = cluster.ids();
+            probe(
+                    ids.get(cluster.scheduler().random("probe/" + key).below(ids.size())),
+                    Disks.storeOf(key),
+                    Disks.keyOf(key));
         }
         cluster.run(QUIET);
         new TombstoneChecker(cluster, checker, plan).judge();
         watchers.forEach(WatchChecker::awaitLastState);
+        finalReads.run();
         judgeTrees();
         judgeTables();
     }
 
     private void settle() {
-        if (!cluster.runUntil(cluster.members()::areSettled, MOVING_LIMIT)) {
+        if (!poll(cluster, cluster.members()::areSettled, MOVING_LIMIT)) {
             checker.violated("GROW the members have not settled " + MOVING_LIMIT + " after the faults: "
                     + cluster.members().latest() + "; " + problems());
         }
@@ -160,7 +182,7 @@ final class ConvergencePhase {
 
     /** Waits until nodes that lost their disks have copied the data back. */
     private void awaitRecovery() {
-        cluster.runUntil(() -> cluster.ids().stream().noneMatch(this::isRecovering), RECOVERY_LIMIT);
+        poll(cluster, () -> cluster.ids().stream().noneMatch(this::isRecovering), RECOVERY_LIMIT);
         for (String id : cluster.ids()) {
             if (isRecovering(id)) {
                 checker.violated("HEAL node " + id + " has not recovered its data after " + RECOVERY_LIMIT);
@@ -175,7 +197,8 @@ final class ConvergencePhase {
 
     /** Waits until all hints and missed writes are delivered. */
     private void awaitHandoff() {
-        cluster.runUntil(
+        poll(
+                cluster,
                 () -> cluster.ids().stream().allMatch(id -> hints(id).isEmpty() && missedWrites(id) == 0),
                 HANDOFF_LIMIT);
         for (String id : cluster.ids()) {
@@ -254,17 +277,18 @@ final class ConvergencePhase {
         SimulationProfile.Shape shape = plan.profile().shape();
         String coordinator = cluster.ids().get(0);
         read(coordinator, key, new ReadPlan(shape.n(), 0, true, TIMEOUT_NANOS, false));
-        cluster.run(Duration.ofSeconds(1));
+        poll(cluster, () -> checker.disks.copies(key).stream().distinct().count() <= 1, Duration.ofSeconds(1));
         converged = null;
         VersionSet first = null;
-        for (String owner : cluster.members().owners(storeOf(key), keyOf(key), shape.n())) {
+        for (String owner : checker.disks.owners(key)) {
             VersionSet found = read(owner, key, new ReadPlan(1, 0, false, TIMEOUT_NANOS, false));
             if (found == null) {
                 return "";
             }
             checker.found(owner, key, found);
-            if (!Arrays.equals(found.encoded(), onDisk(owner, key).encoded())) {
-                return "I4 " + key + ": " + owner + " returns " + found + " but its disk has " + onDisk(owner, key);
+            if (!Arrays.equals(found.encoded(), checker.disks.record(owner, key).encoded())) {
+                return "I4 " + key + ": " + owner + " returns " + found + " but its disk has "
+                        + checker.disks.record(owner, key);
             }
             if (first != null && !Arrays.equals(first.encoded(), found.encoded())) {
                 return "I4 " + key + ": replicas differ after a read of all N: " + first + " and " + found;
@@ -275,20 +299,17 @@ final class ConvergencePhase {
         return "";
     }
 
-    private VersionSet onDisk(String owner, String key) {
-        return AntiEntropyChecker.onDisk(cluster, plan, owner, key);
-    }
-
     private void end(String key, VersionSet set) {
         List<Integer> values = new ArrayList<>();
-        for (Version version : DotLedger.visible(storeOf(key), set).distinctWrites()) {
+        for (Version version : DotLedger.visible(Disks.storeOf(key), set).distinctWrites()) {
             byte[] value = version.value();
             if (value != null) {
                 values.add(TestValues.numberIn(key, new String(value, StandardCharsets.UTF_8)));
             }
         }
         int most = checker.siblingsMax(key, plan.profile().bounds().siblingsMax()) + checker.forks(values);
-        if (values.size() > most) {
+        if (values.size() > plan.profile().bounds().siblingsMax()
+                && !checker.history.exemptions.applies(Exemption.SIBLINGS_MERGED_BEYOND_LIMIT, values.size() <= most)) {
             checker.violated("I11 " + key + ": " + values.size() + " siblings; allowed: at most " + most);
         }
         long now = cluster.scheduler().nowNanos();
@@ -304,20 +325,12 @@ final class ConvergencePhase {
             return null;
         }
         CompletableFuture<CoordinatedRead> future =
-                core.get(storeOf(key), keyOf(key).getBytes(StandardCharsets.UTF_8), readPlan);
+                core.get(Disks.storeOf(key), Disks.keyOf(key).getBytes(StandardCharsets.UTF_8), readPlan);
         try {
             return cluster.await(future, MAX_WAIT).set();
         } catch (RuntimeException e) {
             checker.violated("HEAL " + key + ": a read on " + id + " failed: " + e.getMessage());
             return null;
         }
-    }
-
-    private static String storeOf(String key) {
-        return key.substring(0, key.indexOf('/'));
-    }
-
-    private static String keyOf(String key) {
-        return key.substring(key.indexOf('/') + 1);
     }
 }

@@ -6,37 +6,34 @@ import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
 import io.dynamo.tests.check.History;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Replaces disks by empty ones or by old copies. Used only where nodes sync every write, because a node cannot detect
- * that a crash took a part of its data.
+ * Replaces disks by empty or older ones, and tracks which nodes have not recovered yet.
  */
 final class DiskLosses {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long LOOK_NANOS = 50_000_000L;
-    // The other nodes may not have received the heartbeats of this last period.
-    private static final long UNHEARD_NANOS = 2 * SECOND;
-    private static final long RESTORE_NANOS_MAX = SECOND / 2;
 
     private final VirtualCluster cluster;
     private final History history;
+    private final Disks disks;
     private final BiConsumer<Long, Runnable> after;
     private final boolean isSynced;
     // Nodes that lost their data and have not reported a complete recovery.
     private final Set<String> lost = new TreeSet<>();
     private final int lostMax;
-    // Nodes with a copy of their disk. A second restored copy might be too recent to be detected.
-    private final Set<String> copied = new TreeSet<>();
 
-    DiskLosses(
-            VirtualCluster cluster, History history, SimulationProfile.Shape shape, BiConsumer<Long, Runnable> after) {
+    DiskLosses(VirtualCluster cluster, InvariantChecker checker, BiConsumer<Long, Runnable> after) {
+        SimulationProfile.Shape shape = checker.profile().shape();
         this.cluster = cluster;
-        this.history = history;
+        this.history = checker.history;
+        this.disks = checker.disks;
         this.after = after;
         this.isSynced = shape.synced();
         // In most runs, so few nodes are without data at once that every acknowledged write must survive.
@@ -48,10 +45,12 @@ final class DiskLosses {
         return isSynced && lost.size() + (lost.contains(id) ? 0 : 1) <= lostMax;
     }
 
-    /** Records that a node has lost its disk for good. */
-    void died(String id) {
+    /** Destroys a node and its disk for good. */
+    void destroy(String id) {
         lost.add(id);
         history.wiped(id, cluster.now().toNanos());
+        cluster.wipe(id);
+        disks.lostData(List.of());
     }
 
     /** Records that the copies of a dead node were restored. */
@@ -77,51 +76,40 @@ final class DiskLosses {
         });
     }
 
-    /** Copies the disk now, and restores the copy later. */
-    void keepCopy(String id, SeededRandom random, long lastsNanos) {
-        if (!copied.add(id)) {
-            return;
+    /** Puts a node on its snapshot. If no member is certain to detect that, reads may miss the writes that it lacks. */
+    void restoreSnapshot(String id, boolean isDetected) {
+        if (!isDetected) {
+            history.destroyed(id, cluster.now().toNanos());
         }
-        VirtualDisk disk = cluster.machine(id).disk;
-        cluster.keepCopy(id);
-        after.accept(random.between(UNHEARD_NANOS, 30 * SECOND), () -> {
-            if (isSynced && disk.hasOlderCopy() && isKnownToAll(id)) {
-                after.accept(UNHEARD_NANOS, () -> {
-                    cluster.crash(id);
-                    after.accept(Math.min(lastsNanos, RESTORE_NANOS_MAX), () -> restoreCopy(id, disk));
+        cluster.putBackCopy(id);
+        recovering(id, this::hasRecovered);
+    }
+
+    /** Empties the directory of a node that has refused its snapshot. */
+    void startEmpty(String id) {
+        lose(id, 0, () -> cluster.wipe(id), this::reportsRecovery);
+    }
+
+    /** Returns whether all other nodes have their data and a link to this one, so that they know the state of its disk. */
+    boolean areOthersIntact(String id) {
+        return lost.isEmpty()
+                && mayLose(id)
+                && cluster.ids().stream().filter(other -> !other.equals(id)).allMatch(other -> {
+                    NodeCore core = cluster.core(other);
+                    return core != null && !core.health().missing().contains(id);
                 });
-            } else {
-                copied.remove(id);
-            }
-        });
-    }
-
-    private void restoreCopy(String id, VirtualDisk disk) {
-        copied.remove(id);
-        if (disk.hasOlderCopy() && mayLose(id) && isKnownToAll(id)) {
-            lose(id, 0, () -> cluster.putBackCopy(id), this::hasRecovered);
-        } else {
-            cluster.restart(id);
-        }
-    }
-
-    /**
-     * Returns whether all nodes are linked to this one. A node that was cut off or restarted has not heard the latest
-     * state of its disk, and cannot detect the old copy. That case is documented and not checked.
-     */
-    private boolean isKnownToAll(String id) {
-        return cluster.ids().stream().filter(other -> !other.equals(id)).allMatch(other -> {
-            NodeCore core = cluster.core(other);
-            return core != null && !core.health().missing().contains(id);
-        });
     }
 
     private void lose(String id, long lastsNanos, Runnable how, Predicate<NodeCore> isBack) {
-        boolean isOneMore = lost.add(id);
-        history.wiped(id, cluster.now().toNanos());
         how.run();
+        disks.lostData(List.of());
         after.accept(lastsNanos, () -> cluster.restart(id));
-        if (isOneMore) {
+        recovering(id, isBack);
+    }
+
+    private void recovering(String id, Predicate<NodeCore> isBack) {
+        history.wiped(id, cluster.now().toNanos());
+        if (lost.add(id)) {
             after.accept(LOOK_NANOS, () -> awaitRecovery(id, isBack));
         }
     }

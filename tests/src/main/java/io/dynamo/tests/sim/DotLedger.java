@@ -25,10 +25,11 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 
 /** Records every version that nodes send or store, by its dot. Checks that a dot never identifies two writes (I9). */
 final class DotLedger {
@@ -40,26 +41,24 @@ final class DotLedger {
     private final Map<String, List<Version>> expiring = new TreeMap<>();
     private final Map<String, List<Version>> byValue = new TreeMap<>();
     private final Map<String, List<Version>> byKey = new TreeMap<>();
-    private final Map<Dot, Long> firstSeenMillis = new TreeMap<>();
+    private final Map<Dot, List<Version>> successors = new LinkedHashMap<>();
+    private final Map<Dot, Integer> numbers = new TreeMap<>();
+    private final Map<Dot, VersionSet> firstRecords = new TreeMap<>();
+    // The key of each read, by coordinator and request.
+    private final Map<String, String> reads = new LinkedHashMap<>();
     private final CoordinationChecker coordinationChecker;
-    private final LongSupplier latestWallMillis;
 
     DotLedger(CoordinationChecker coordinationChecker) {
-        this(coordinationChecker, () -> 0);
-    }
-
-    /**
-     * @param latestWallMillis returns the time of the wall clock that is furthest ahead
-     */
-    DotLedger(CoordinationChecker coordinationChecker, LongSupplier latestWallMillis) {
         this.coordinationChecker = coordinationChecker;
-        this.latestWallMillis = latestWallMillis;
     }
 
     /** Records the versions in a frame. */
     void sent(String from, String to, Frame frame) {
         Envelope envelope = MessageFrame.open(frame);
         Message message = envelope.message();
+        if (message instanceof GetReplicaRequest get) {
+            reads.put(from + "/" + envelope.request(), nameOf(get.store(), get.key()));
+        }
         if (message instanceof CoordinatePutRequest put) {
             coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {
@@ -70,7 +69,7 @@ final class DotLedger {
             // The node that creates a version is the first to send or store it.
             enter(from, nameOf(put.store(), put.key()), put.set());
         } else if (message instanceof GetReplicaResponse get) {
-            enter(from, "?", get.set());
+            enter(from, reads.getOrDefault(to + "/" + envelope.request(), "?"), get.set());
         } else if (message instanceof Handshake) {
             coordinationChecker.heartbeat(from);
         }
@@ -107,17 +106,32 @@ final class DotLedger {
         for (Version version : set.versions()) {
             Version before = byDot.putIfAbsent(version.dot(), version);
             if (before == null) {
+                firstRecords.put(version.dot(), set);
+                dotsOf(version.writeId())
+                        .forEach(attempt -> successors
+                                .computeIfAbsent(version.dot(), dot -> new ArrayList<>())
+                                .add(byDot.get(attempt)));
+                versions(key).stream()
+                        .filter(earlier -> set.isReplaced(earlier.dot())
+                                || earlier.writeId().equals(version.writeId()))
+                        .forEach(earlier -> successors
+                                .computeIfAbsent(earlier.dot(), dot -> new ArrayList<>())
+                                .add(version));
                 enterWrite(node, key, version);
-            } else if (before != version && !before.equals(version) && !isExpired(before, version)) {
+            } else if (before != version && !before.equals(version) && !isSameWrite(before, version)) {
                 violations.add("I9 " + describe(key, version) + ": dot " + version.dot() + " also identifies "
                         + describe(key, before) + ", writes " + version.writeId() + " and " + before.writeId());
             }
         }
     }
 
-    /** Returns whether a version is the tombstone that a replica stores in place of an expired value. */
-    private static boolean isExpired(Version value, Version version) {
-        return value.expiresAtMillis() != 0 && value.asTombstone().equals(version);
+    /** A replica drops an expired value. A retry that reads the key again may get another timestamp and other remains. */
+    private static boolean isSameWrite(Version first, Version other) {
+        return first.writeId().equals(other.writeId())
+                && first.expiresAtMillis() == other.expiresAtMillis()
+                && (other.isDropped() || Objects.equals(first.content(), other.content()))
+                && (first.isRepeat()
+                        || first.timestamp() == other.timestamp() && Objects.equals(first.remains(), other.remains()));
     }
 
     private void enterWrite(String node, String key, Version version) {
@@ -131,14 +145,12 @@ final class DotLedger {
         dots.add(version.dot());
         byKey.computeIfAbsent(key, ignored -> new ArrayList<>()).add(version);
         if (version.expiresAtMillis() != 0) {
-            expiring.computeIfAbsent(TestValues.keyIn(version.value()), ignored -> new ArrayList<>(1))
-                    .add(version);
-            firstSeenMillis.put(version.dot(), latestWallMillis.getAsLong());
+            expiring.computeIfAbsent(key, ignored -> new ArrayList<>(1)).add(version);
         }
         byte[] value = version.value();
         if (value != null) {
-            byValue.computeIfAbsent(
-                            TestValues.keyIn(value) + "#" + TestValues.numberIn(value), ignored -> new ArrayList<>(1))
+            numbers.put(version.dot(), TestValues.numberIn(value));
+            byValue.computeIfAbsent(key + "#" + numberOf(version), ignored -> new ArrayList<>(1))
                     .add(version);
         }
         String wrong = coordinationChecker.executed(node, version.writeId(), key);
@@ -209,7 +221,7 @@ final class DotLedger {
 
     /** Returns the versions of a key that were first seen after one of them. */
     List<Version> after(String key, Version version) {
-        List<Version> all = byKey.getOrDefault(key, List.of());
+        List<Version> all = versions(key);
         return all.subList(all.indexOf(version) + 1, all.size());
     }
 
@@ -218,9 +230,24 @@ final class DotLedger {
         return byValue.getOrDefault(key + "#" + number, List.of());
     }
 
-    /** Returns when an expiring version was first seen, by the wall clock that is furthest ahead. */
-    long firstSeenMillis(Dot dot) {
-        return firstSeenMillis.getOrDefault(dot, 0L);
+    /** Returns all versions of a key, in the order in which they were first seen. */
+    List<Version> versions(String key) {
+        return byKey.getOrDefault(key, List.of());
+    }
+
+    /** Returns the number of the client's write that created a value; -1 for any other version. */
+    int numberOf(Version version) {
+        return numbers.getOrDefault(version.dot(), -1);
+    }
+
+    /** Returns the versions that were written after this one had been replaced, and the other attempts of its write. */
+    List<Version> successorsOf(Version version) {
+        return successors.getOrDefault(version.dot(), List.of());
+    }
+
+    /** Returns the record in which the coordinator of a version stored it. */
+    VersionSet firstRecordOf(Version version) {
+        return firstRecords.getOrDefault(version.dot(), VersionSet.EMPTY);
     }
 
     List<Dot> dotsOf(WriteId id) {

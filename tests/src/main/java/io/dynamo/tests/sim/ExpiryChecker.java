@@ -1,117 +1,247 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
+import io.dynamo.tests.check.Exemptions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks values with a time to live, by the wall clock of the node that is read. A value that had expired when the read
- * began must not be returned (I5). A value may be missing only if it had expired when the read ended; otherwise it
- * counts as lost (I1, I6). In a last-write-wins store, an expired value still wins over earlier ones (I12).
+ * Checks that a key expires as a whole, and by the {@link TrueTime}. An expired key must not be read (I5). A value may be
+ * missing only if all its siblings had expired too; otherwise it counts as lost (I1, I6). In a last-write-wins store, an
+ * expired value still wins over earlier ones (I12).
  */
 final class ExpiryChecker {
 
-    // Clocks count in milliseconds, and a version is stored shortly after it was created.
-    private static final long ROUNDING_MILLIS = 5;
-    // clock.skew-max of the nodes. A write replaces versions that are further ahead of it (ADR 0036).
-    private static final long SKEW_MILLIS = 60_000;
+    // A read may still use the answer of a replica this long after the replica has changed.
+    private static final long REQUEST_NANOS = 1_100_000_000L;
+    private static final long SOON_MILLIS = 120_000;
+    private static final long DROPPING_MILLIS = 3_000;
 
-    private final VirtualCluster cluster;
+    private final Function<String, List<VersionSet>> copies;
     private final DotLedger ledger;
+    private final TrueTime time;
+    private final long skewMillis;
+    private final Exemptions exemptions;
     private final Consumer<String> violated;
-    private final Map<Integer, Asked> asked = new TreeMap<>();
+    private final Map<String, Deque<Observation>> recent = new TreeMap<>();
+    private final Map<Dot, Expiration> expirations = new TreeMap<>();
+    private final Set<Integer> blindPuts = new TreeSet<>();
 
-    /** A write with a time to live, and the time of the slowest wall clock when it began. */
-    private record Asked(String key, long lifetimeMillis, long leastWallMillis, int jumps) {}
+    private record Observation(long nanos, List<VersionSet> copies) {}
 
-    /** The wall clock of the coordinator when a read began. */
-    record Began(String node, long wallMillis, int jumps) {}
+    /** The first time at which a value may have been missing, and the exemption that this needs, if any. */
+    private record Expiration(long nanos, @Nullable Exemption exemption) {}
 
-    ExpiryChecker(VirtualCluster cluster, DotLedger ledger, Consumer<String> violated) {
-        this.cluster = cluster;
+    /** {@code copies} returns the current records and hints of a key, and {@code skewMax} is the setting of the nodes. */
+    ExpiryChecker(
+            Function<String, List<VersionSet>> copies,
+            DotLedger ledger,
+            TrueTime time,
+            Duration skewMax,
+            Exemptions exemptions,
+            Consumer<String> violated) {
+        this.copies = copies;
         this.ledger = ledger;
+        this.time = time;
+        this.skewMillis = skewMax.toMillis();
+        this.exemptions = exemptions;
         this.violated = violated;
     }
 
-    /** Records that a client begins a write with a time to live. */
-    void begins(String key, int number, long lifetimeMillis) {
-        long least = cluster.ids().stream().mapToLong(this::wallMillis).min().orElse(0);
-        asked.put(number, new Asked(key, lifetimeMillis, least, jumps()));
+    /** Records that a client writes without a context. */
+    void writesBlindly(int number) {
+        blindPuts.add(number);
     }
 
-    /** Returns the wall clock of the node that a read begins on. */
-    Began begins(String node) {
-        return new Began(node, wallMillis(node), cluster.machine(node).clock.jumps());
+    /** Observes the keys of a batch that a node is about to write. */
+    void stored(WriteBatch batch) {
+        for (WriteBatch.Change change : batch.changes()) {
+            if (change.space() == KeySpace.RECORDS || change.space() == KeySpace.HINTS) {
+                observe(StoredKey.parse(change.key()).toString(), Disks.decode(change.space(), change.value()));
+            }
+        }
     }
 
-    private long wallMillis(String node) {
-        return cluster.machine(node).clock.wallMillis(cluster.scheduler().nowNanos());
+    /** Notes which values of a key may have expired by now. Must be called after each read, and before each change. */
+    void observe(String key, VersionSet... unwritten) {
+        if (ledger.expiring(key).isEmpty()) {
+            return;
+        }
+        TrueTime.Interval now = time.now();
+        Deque<Observation> observations = recent.computeIfAbsent(key, first -> new ArrayDeque<>());
+        boolean isInDoubt = time.wasInDoubtSince(
+                observations.isEmpty() ? now.nanos() : observations.getLast().nanos());
+        observations.removeIf(old -> old.nanos() < now.nanos() - REQUEST_NANOS);
+        List<VersionSet> current = copies.apply(key);
+        observations.add(new Observation(
+                now.nanos(),
+                Stream.concat(current.stream(), Stream.of(unwritten)).distinct().toList()));
+        observations.forEach(observation -> observation.copies().forEach(copy -> {
+            for (Version version : newlyExpired(key, copy, now.latestMillis())) {
+                VersionSet all = current.stream().reduce(copy, VersionSet::merge);
+                boolean isWhole = all.isReplaced(version.dot()) || !isExtended(key, all, now.latestMillis());
+                expirations.put(
+                        version.dot(), new Expiration(now.nanos(), isWhole ? null : Exemption.EXTENSION_ARRIVED_LATE));
+            }
+            if (isInDoubt) {
+                newlyExpired(key, copy, Long.MAX_VALUE)
+                        .forEach(version -> expirations.put(
+                                version.dot(), new Expiration(now.nanos(), Exemption.NO_MAJORITY_OF_CLOCKS)));
+            }
+        }));
     }
 
-    private int jumps() {
-        return cluster.ids().stream()
-                .mapToInt(id -> cluster.machine(id).clock.jumps())
-                .sum();
+    private List<Version> newlyExpired(String key, VersionSet copy, long millis) {
+        return isExtended(key, copy, millis)
+                ? List.of()
+                : copy.versions().stream()
+                        .filter(version -> version.isExpiredAt(millis) && !expirations.containsKey(version.dot()))
+                        .toList();
     }
 
-    /** Returns the writes that a context covers and that had expired when the read ended. */
-    SortedSet<Integer> expired(String key, CausalContext context, Began read) {
+    /** Returns whether a copy has a live value that no other replica has replaced by a tombstone or an expired value. */
+    private boolean isExtended(String key, VersionSet copy, long millis) {
+        return !isLastWriteWins(key)
+                && copy.versions().stream()
+                        .anyMatch(sibling -> isLive(sibling, millis)
+                                && ledger.successorsOf(sibling).stream()
+                                        .allMatch(successor -> isLive(successor, millis)));
+    }
+
+    /** A value that was dropped before its time still counts, so that dropping it excuses nothing. */
+    private static boolean isLive(Version version, long millis) {
+        return version.expiresAtMillis() == 0 ? !version.isTombstone() : !version.isExpiredAt(millis);
+    }
+
+    private static boolean isLastWriteWins(String key) {
+        return key.startsWith(VirtualCluster.LWW_STORE + "/");
+    }
+
+    /** Returns whether expiry explains that a value was missing at a time. Counts its exemption once. */
+    boolean hadExpired(Version version, long nanos) {
+        Expiration expiration = expirations.get(version.dot());
+        if (expiration == null || expiration.nanos() > nanos) {
+            return false;
+        }
+        expirations.put(version.dot(), new Expiration(expiration.nanos(), null));
+        return expiration.exemption() == null || exemptions.applies(expiration.exemption(), true);
+    }
+
+    /** Returns the expired writes that a context covers, except for those whose values were returned. */
+    SortedSet<Integer> expired(String key, CausalContext context, List<Integer> returned) {
         SortedSet<Integer> numbers = new TreeSet<>();
-        long latest = hasJumped(read) ? Long.MAX_VALUE : wallMillis(read.node());
         for (Version version : ledger.expiring(key)) {
-            if (context.contains(version.dot()) && version.isExpiredAt(latest)) {
-                numbers.add(number(version));
+            if (context.contains(version.dot())
+                    && !returned.contains(ledger.numberOf(version))
+                    && hadExpired(version, Long.MAX_VALUE)) {
+                numbers.add(ledger.numberOf(version));
             }
         }
         return numbers;
     }
 
-    /** Returns the writes that a record keeps as tombstones, and that have expired by the clock of every node. */
-    SortedSet<Integer> dropped(String key, VersionSet set) {
-        long slowest = cluster.ids().stream().mapToLong(this::wallMillis).min().orElse(0);
-        SortedSet<Integer> numbers = new TreeSet<>();
-        for (Version version : ledger.expiring(key)) {
-            if (version.isExpiredAt(slowest) && set.versions().contains(version.asTombstone())) {
-                numbers.add(number(version));
+    /** Checks that at least one of the versions that a read may have returned had not expired when it began. */
+    void judgeLive(String key, List<Version> returned, TrueTime.Interval began) {
+        if (!returned.isEmpty()
+                && returned.stream().allMatch(version -> version.isExpiredAt(began.earliestMillis()))
+                && !isInDoubtSince(began)) {
+            violated.accept("I5 " + key + ": had expired before it was read at " + began.nanos() / 1_000_000 + " ms: "
+                    + returned);
+        }
+    }
+
+    /** Checks that the versions of a write expire after the requested lifetime. Call it when the write is acknowledged. */
+    void judgeLifetime(String key, List<Version> versions, long lifetimeMillis, TrueTime.Interval began) {
+        long latestMillis = Math.max(began.latestMillis(), time.now().latestMillis());
+        for (Version version : versions) {
+            long createdMillis = version.expiresAtMillis() - lifetimeMillis;
+            if ((createdMillis < began.earliestMillis() || createdMillis > latestMillis) && !isInDoubtSince(began)) {
+                violated.accept("I5 " + key + ": " + version + " was written at " + began.nanos() / 1_000_000
+                        + " ms with a lifetime of " + lifetimeMillis + " ms, but expires after "
+                        + (version.expiresAtMillis() - began.earliestMillis()) + " ms");
             }
         }
-        return numbers;
     }
 
-    /** Returns the writes with a time to live that a context covers, expired or not. */
-    SortedSet<Integer> covered(String key, CausalContext context) {
-        SortedSet<Integer> numbers = new TreeSet<>();
+    private boolean isInDoubtSince(TrueTime.Interval began) {
+        return exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, time.wasInDoubtSince(began.nanos()));
+    }
+
+    /** Checks the values that a read with a context returned. */
+    void judge(String key, List<Integer> values, CausalContext context, TrueTime.Interval began) {
+        List<Version> returned = values.stream()
+                .flatMap(value -> ledger.versionsOf(key, value).stream())
+                .toList();
+        judgeLive(key, returned, began);
+        if (!isLastWriteWins(key)) {
+            returned.stream()
+                    .filter(version -> version.isExpiredAt(began.earliestMillis()))
+                    .forEach(version -> judgeNotRevived(key, version, context, began));
+            return;
+        }
         for (Version version : ledger.expiring(key)) {
-            if (context.contains(version.dot())) {
-                numbers.add(number(version));
+            if (isExecutedOnce(version) && context.contains(version.dot())) {
+                judgeWinner(key, returned, version, context);
             }
         }
-        return numbers;
     }
 
-    private boolean hasJumped(Began read) {
-        return cluster.machine(read.node()).clock.jumps() != read.jumps();
+    /** Checks a value that is read after its own expiry: a sibling that was written in time must have extended it. */
+    private void judgeNotRevived(String key, Version value, CausalContext context, TrueTime.Interval began) {
+        long endMillis = value.expiresAtMillis() + began.latestMillis() - began.earliestMillis();
+        List<Version> longer = ledger.versions(key).stream()
+                .filter(other -> isLive(other, value.expiresAtMillis())
+                        && context.contains(other.dot())
+                        && !ledger.firstRecordOf(value).isReplaced(other.dot()))
+                .toList();
+        if (!longer.isEmpty()
+                && isExecutedOnce(value)
+                && longer.stream().allMatch(other -> other.writeId().epochMillis() > endMillis)
+                && !exemptions.applies(
+                        Exemption.EXPIRED_VALUE_UNSEEN,
+                        longer.stream()
+                                .anyMatch(other -> !blindPuts.contains(ledger.numberOf(other))
+                                        || !ledger.firstRecordOf(other)
+                                                .context()
+                                                .contains(value.dot())))
+                && !exemptions.applies(Exemption.NO_MAJORITY_OF_CLOCKS, time.wasInDoubtSince(0))) {
+            violated.accept("I5 " + key + ": value #" + ledger.numberOf(value)
+                    + " had expired, and has returned with a later write");
+        }
     }
 
-    /** Checks the values that a read returned. */
-    void judge(String key, List<Integer> values, CausalContext context, Began read, boolean isOneWinner) {
-        for (Version version : ledger.expiring(key)) {
-            int number = number(version);
-            boolean isTwice = ledger.dotsOf(version.writeId()).size() > 1;
-            if (values.contains(number) && !isTwice && !hasJumped(read) && version.isExpiredAt(read.wallMillis())) {
-                violated.accept("I5 " + key + ": value #" + number + " had expired by " + read.node()
-                        + "'s clock before it was read there");
-            }
-            if (isOneWinner && !isTwice && context.contains(version.dot()) && !mayBeReplaced(key, version, context)) {
-                judgeWinner(key, values, version);
+    private boolean isExecutedOnce(Version version) {
+        return ledger.dotsOf(version.writeId()).size() == 1;
+    }
+
+    private void judgeWinner(String key, List<Version> returned, Version known, CausalContext context) {
+        for (Version shown : returned) {
+            if (known.winsOver(shown)
+                    && isExecutedOnce(shown)
+                    && !isFarAhead(known, shown)
+                    && !mayBeReplaced(key, known, context)) {
+                violated.accept("I12 " + key + ": value #" + ledger.numberOf(shown) + " was read although #"
+                        + ledger.numberOf(known) + " is known, which wins although it expires");
             }
         }
     }
@@ -133,42 +263,18 @@ final class ExpiryChecker {
         return false;
     }
 
-    private static boolean isFarAhead(Version version, Version other) {
-        return HybridClock.millis(version.timestamp()) - HybridClock.millis(other.timestamp()) > SKEW_MILLIS;
+    private boolean isFarAhead(Version version, Version other) {
+        return HybridClock.millis(version.timestamp()) - HybridClock.millis(other.timestamp()) > skewMillis;
     }
 
-    private void judgeWinner(String key, List<Integer> values, Version known) {
-        for (int value : values) {
-            for (Version shown : ledger.versionsOf(key, value)) {
-                if (value != number(known)
-                        && known.winsOver(shown)
-                        && !isFarAhead(known, shown)
-                        && ledger.versionsOf(key, value).size() == 1) {
-                    violated.accept("I12 " + key + ": value #" + value + " was read although #" + number(known)
-                            + " is known, which wins although it expires");
-                }
-            }
-        }
-    }
-
-    /** Checks each expiry time: the creation time by some machine's clock, plus the requested time to live. */
-    void judgeInstants() {
-        asked.forEach((number, one) -> {
-            for (Version version : ledger.versionsOf(one.key(), number)) {
-                long createdMillis = version.expiresAtMillis() - one.lifetimeMillis();
-                long most = ledger.firstSeenMillis(version.dot());
-                boolean isClockOf = createdMillis >= one.leastWallMillis() - ROUNDING_MILLIS
-                        && createdMillis <= most + ROUNDING_MILLIS;
-                if (!isClockOf && one.jumps() == jumps()) {
-                    violated.accept("I5 " + one.key() + ": value #" + number + " does not expire "
-                            + one.lifetimeMillis() + " ms after it was created");
-                }
-            }
-        });
-    }
-
-    private static int number(Version version) {
-        byte[] value = version.value();
-        return value == null ? -1 : TestValues.numberIn(value);
+    /** Returns the time until all values with short lifetimes have expired on every clock, and have been dropped. */
+    Duration untilQuiet() {
+        long nowMillis = time.slowestMillis();
+        return Duration.ofMillis(recent.keySet().stream()
+                .flatMap(key -> copies.apply(key).stream())
+                .flatMap(copy -> copy.versions().stream())
+                .mapToLong(version -> version.expiresAtMillis() + DROPPING_MILLIS - nowMillis)
+                .filter(left -> left < SOON_MILLIS)
+                .reduce(0, Math::max));
     }
 }

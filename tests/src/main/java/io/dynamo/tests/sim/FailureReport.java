@@ -6,7 +6,7 @@ package io.dynamo.tests.sim;
  */
 final class FailureReport {
 
-    private static final int SHRINKING_RUNS_MAX = 4_000;
+    private static final int SHRINKING_RUNS_MAX = 1_000;
 
     private FailureReport() {}
 
@@ -16,21 +16,17 @@ final class FailureReport {
      * @return the report; says so if the seed passes
      */
     static String of(long seed, String profile) {
-        Plan plan = Plan.draw(seed, Profiles.named(profile, seed));
-        boolean hasWatchers = Profiles.hasWatchers(profile);
-        Simulation.Report report = Simulation.run(plan, hasWatchers);
+        Plan plan = Plan.named(seed, profile);
+        Simulation.Report report = Simulation.run(plan);
         if (report.violations().isEmpty()) {
             return "seed " + seed + " of profile " + profile + ": no violation";
         }
-        Shrinker.Shrunk shrunk = Shrinker.shrink(
-                plan.until(report.healedNanos()),
-                report,
-                SHRINKING_RUNS_MAX,
-                fewer -> Simulation.run(fewer, hasWatchers));
+        Shrinker.Shrunk shrunk =
+                Shrinker.shrink(plan.until(report.healedNanos()), report, SHRINKING_RUNS_MAX, Simulation::run);
         StringBuilder text = new StringBuilder("seed " + seed + " of profile " + profile + "\n");
         report.violations()
                 .forEach(violation -> text.append("  ").append(violation).append('\n'));
-        text.append(plan.profile()).append('\n');
+        text.append(plan.features()).append(' ').append(plan.profile()).append('\n');
         text.append(
                 shrunk.isMinimal()
                         ? "the smallest list of steps that still fails; it passes without any one of them:\n"

@@ -7,7 +7,6 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.VirtualCluster;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +37,7 @@ final class HintChecker {
     private final Map<String, Long> storedNanos = new TreeMap<>();
 
     /**
-     * @param pruned returns the version-vector entries that a node has pruned from a key
+     * @param pruned returns the version-vector entries that a node has pruned or purged from a key
      */
     HintChecker(
             VirtualCluster cluster,
@@ -129,19 +128,12 @@ final class HintChecker {
             // The owner had the record and lost it with its whole disk.
             return;
         }
-        SimulatedMachine machine = cluster.machine(fallback);
-        if (machine.wipes > 0
-                && storedNanos.getOrDefault(fallback + " " + target + " " + key, 0L) <= machine.wipedNanos) {
-            // The fallback restarted with an old copy of its disk, which contains the hint again. It drops hints that
-            // may have been purged since.
-            return;
-        }
+
         byte[] record = cluster.machine(target).disk.synced(KeySpace.RECORDS, key.bytes());
-        if (record == null
-                || !DotLedger.setIn(record)
-                        .context()
-                        .join(pruned.apply(target, key.toString()))
-                        .covers(set.context())) {
+        if (!Disks.decode(KeySpace.RECORDS, record)
+                .context()
+                .join(pruned.apply(target, key.toString()))
+                .covers(set.context())) {
             violated.accept("HINT " + key + ": " + fallback + " deletes the hint for " + target
                     + ", whose disk does not have the record");
         }

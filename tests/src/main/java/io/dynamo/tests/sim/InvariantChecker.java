@@ -8,7 +8,6 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.Health;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
@@ -23,15 +22,16 @@ import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
+import io.dynamo.tests.check.Exemption;
 import io.dynamo.tests.check.History;
 import io.dynamo.tests.check.HistoryChecker;
 import io.dynamo.tests.check.ReadEvent;
 import io.dynamo.tests.check.WriteEvent;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +53,10 @@ final class InvariantChecker {
     private static final Duration ONE_IS_SYNCED = Duration.ofSeconds(2);
 
     final History history = new History();
+    final DotLedger ledger;
+    final Disks disks;
+    final TrueTime time;
+    final ExpiryChecker expiry;
     /** The number of failed attempts. */
     int failures;
 
@@ -60,9 +64,9 @@ final class InvariantChecker {
     private final SimulationProfile.Shape shape;
     private final SimulationProfile profile;
     private final CoordinationChecker coordinationChecker;
-    private final DotLedger ledger;
+
     private final HintChecker hints;
-    private final ExpiryChecker expiry;
+    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private final PurgeChecker purges;
     private final PruningChecker pruning;
     private final List<String> violations = new ArrayList<>();
@@ -73,6 +77,9 @@ final class InvariantChecker {
     private final List<Unjudged> unjudged = new ArrayList<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
 
+    /** The number of nodes that a node reaches, and that the best coordinator of its writes reaches. */
+    record Reach(int own, int ofCoordinator) {}
+
     private record Unjudged(ReadEvent read, CausalContext context) {}
 
     private record Acknowledged(WriteEvent write, CausalContext written) {}
@@ -82,20 +89,21 @@ final class InvariantChecker {
         this.shape = profile.shape();
         this.profile = profile;
         this.coordinationChecker = new CoordinationChecker(this::mustLook);
-        this.ledger = new DotLedger(
-                coordinationChecker,
-                () -> cluster.ids().stream()
-                        .mapToLong(id -> cluster.machine(id)
-                                .clock
-                                .wallMillis(cluster.scheduler().nowNanos()))
-                        .max()
-                        .orElse(0));
-        this.expiry = new ExpiryChecker(cluster, ledger, this::violated);
+        this.ledger = new DotLedger(coordinationChecker);
+        this.disks = new Disks(cluster, shape);
+        this.time = new TrueTime(cluster, profile);
+        this.expiry = new ExpiryChecker(
+                disks::copies,
+                ledger,
+                time,
+                SimulatedSettings.clockSkewMax(profile),
+                history.exemptions,
+                this::violated);
         cluster.network()
                 .tap((from, to, frame) -> ledger.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame));
-        this.pruning = new PruningChecker(cluster, shape, ledger, this::violated);
-        this.hints = new HintChecker(cluster, shape.synced(), ledger, pruning::of, this::violated);
-        this.purges = new PurgeChecker(cluster, shape, pruning, this::violated);
+        this.pruning = new PruningChecker(cluster, disks, ledger, this::violated);
+        this.purges = new PurgeChecker(cluster, disks, pruning, this::violated);
+        this.hints = new HintChecker(cluster, shape.synced(), ledger, this::forgotten, this::violated);
         LateRepeats repeats = new LateRepeats(cluster, history::storedLate);
         history.writeIdRetention(SimulatedSettings.idTtl(profile.bounds()));
         cluster.tapDisks((id, batch) -> {
@@ -104,7 +112,13 @@ final class InvariantChecker {
             purges.stored(id, batch);
             ledger.stored(id, batch);
             hints.stored(id, batch);
+            expiry.stored(batch);
         });
+    }
+
+    /** Returns the entries that a node may lack because they were pruned or purged. */
+    private CausalContext forgotten(String node, String key) {
+        return pruning.of(node, key).join(purges.ofAny(key));
     }
 
     SimulationProfile profile() {
@@ -119,6 +133,8 @@ final class InvariantChecker {
     void began(WriteEvent write, Context context) {
         if (context instanceof ContextTokens.Seen seen) {
             contexts.put(write.number(), seen.causal());
+        } else {
+            expiry.writesBlindly(write.number());
         }
     }
 
@@ -138,21 +154,42 @@ final class InvariantChecker {
         return shape.n() > 1 && core != null && core.health().missing().isEmpty();
     }
 
-    List<Version> versionsOf(String key, int number) {
-        return ledger.versionsOf(key, number);
+    /** Records that a feature has taken effect. */
+    void occurred(Feature feature) {
+        features.add(feature);
     }
 
-    ExpiryChecker expiry() {
-        return expiry;
+    Set<Feature> features() {
+        if (purges.count() > 0) {
+            occurred(Feature.PURGING);
+        }
+        if (!cluster.members()
+                .latest()
+                .voters()
+                .equals(SimulatedSettings.everyId().subList(0, shape.nodes()))) {
+            occurred(Feature.MEMBERSHIP_CHANGES);
+        }
+        if (cluster.zones().size() > 1) {
+            occurred(Feature.ZONES);
+        }
+        if (shape.nodes() > shape.n()) {
+            occurred(Feature.SPARE_NODES);
+        }
+        return features;
+    }
+
+    /** Returns the time in which a watch must get the last state. It waits for destroyed versions until its session ends. */
+    Duration watchLimit() {
+        return disks.lossesSince(0).findAny().isEmpty() ? Watcher.LIMIT : Watcher.LIMIT.plusMinutes(2);
     }
 
     /** Adds a finished read; returns the values that were missing because they had expired. */
-    SortedSet<Integer> read(ReadEvent read, Context context, ExpiryChecker.Began began) {
+    SortedSet<Integer> read(ReadEvent read, Context context, TrueTime.Interval began) {
         CausalContext seen = ((ContextTokens.Seen) context).causal();
-        expiry.judge(read.key(), read.values(), seen, began, read.key().startsWith(VirtualCluster.LWW_STORE + "/"));
+        expiry.observe(read.key());
+        expiry.judge(read.key(), read.values(), seen, began);
         // Expired values are not in the result, like deletes.
-        SortedSet<Integer> expired = expiry.expired(read.key(), seen, began);
-        expired.removeAll(read.values());
+        SortedSet<Integer> expired = expiry.expired(read.key(), seen, read.values());
         read.deletes().addAll(expired);
         history.read(read);
         unjudged.add(new Unjudged(read, seen));
@@ -176,16 +213,17 @@ final class InvariantChecker {
      * Returns the number of nodes that a node can reach, including itself unless its storage has failed. Each of them may
      * store any key, as a fallback. Without storage a node must forward its writes, so the links of a coordinator count too.
      */
-    int reachable(String node) {
+    Reach reachable(String node) {
+        int own = linked(node);
         if (isLive(node)) {
-            return linked(node);
+            return new Reach(own, own);
         }
         int ofBestCoordinator = cluster.ids().stream()
                 .filter(this::isLive)
                 .mapToInt(this::linked)
                 .max()
                 .orElse(0);
-        return Math.min(linked(node), ofBestCoordinator);
+        return new Reach(own, Math.min(own, ofBestCoordinator));
     }
 
     private boolean isLive(String node) {
@@ -209,7 +247,7 @@ final class InvariantChecker {
     }
 
     /** WRITEABLE: a node that is linked to W nodes must not refuse a write, even if these nodes are fallbacks. */
-    void refused(WriteEvent write, String node, int reachableBefore, long beganNanos, Throwable failure) {
+    void refused(WriteEvent write, String node, Reach before, long beganNanos, Throwable failure) {
         // A slow refusal proves nothing: a link may have been interrupted meanwhile.
         int w = failure instanceof QuorumException quorum && cluster.members().hasBegun()
                 ? quorum.required()
@@ -218,7 +256,10 @@ final class InvariantChecker {
         if (failure instanceof QuorumException quorum
                 && quorum.outcome() == Outcome.NOT_APPLIED
                 && isAtOnce
-                && Math.min(reachableBefore, reachable(node)) >= w) {
+                && Math.min(before.own(), reachable(node).own()) >= w
+                && !history.exemptions.applies(
+                        Exemption.NO_COORDINATOR_WITH_STORAGE,
+                        Math.min(before.ofCoordinator(), reachable(node).ofCoordinator()) < w)) {
             violated("WRITEABLE " + write.key() + ": write #" + write.number() + " was refused by " + node
                     + ", which is linked to W nodes: " + failure.getMessage());
         }
@@ -263,7 +304,8 @@ final class InvariantChecker {
                 violated("I11 " + end.key() + ": the context covers " + last + ", which does not exist");
             }
         }
-        end.deletes().addAll(expiry.dropped(end.key(), set));
+        expiry.observe(end.key());
+        end.deletes().addAll(expiry.expired(end.key(), set.context(), end.values()));
         history.end(end);
         unjudged.add(new Unjudged(end, set.context()));
     }
@@ -290,7 +332,7 @@ final class InvariantChecker {
             return;
         }
         int copies = copies(write, ((ContextTokens.Seen) context).causal(), cluster.ids(), true, true);
-        if (copies + history.destroyedSince(write) < shape.w()) {
+        if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
             violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on " + copies
                     + " nodes, W is " + shape.w());
         }
@@ -307,7 +349,7 @@ final class InvariantChecker {
         }
         if (profile.bounds().promise().oneOfN()) {
             cluster.after(ONE_IS_SYNCED, () -> {
-                if (!history.isDestroyedSince(result.coordinator(), write)) {
+                if (!history.isDestroyedSince(result.coordinator(), write.beganNanos())) {
                     judgeSynced(write, written, 1, "promised after " + ONE_IS_SYNCED);
                 }
             });
@@ -328,68 +370,54 @@ final class InvariantChecker {
     void checkReplicas() {
         for (Acknowledged one : acknowledged) {
             WriteEvent write = one.write();
-            int copies = copies(write, one.written(), ownersOf(write.key()), false, shape.synced());
-            if (copies + history.destroyedSince(write) < shape.w()) {
+            int copies = copies(write, one.written(), disks.owners(write.key()), false, shape.synced());
+            if (copies + history.destroyedSince(write.beganNanos()) < shape.w()) {
                 violated("I8 " + write.key() + ": write #" + write.number() + " was acknowledged and is stored on "
                         + copies + " of its owners after the faults, W is " + shape.w());
             }
         }
     }
 
-    private List<String> ownersOf(String name) {
-        String store = name.substring(0, name.indexOf('/'));
-        return cluster.members().owners(store, name.substring(store.length() + 1), shape.n());
-    }
-
     private int copies(
             WriteEvent write, CausalContext written, List<String> candidates, boolean orAsHint, boolean synced) {
         String name = write.key();
-        String store = name.substring(0, name.indexOf('/'));
-        byte[] key = name.substring(store.length() + 1).getBytes(StandardCharsets.UTF_8);
-        byte[] stored =
-                StoredKey.of(store, key, SimulatedSettings.partitions(shape)).bytes();
+        byte[] stored = disks.key(name).bytes();
         int copies = 0;
         for (String id : candidates) {
             byte[] record = onDisk(id, KeySpace.RECORDS, stored, synced);
             byte[] hint = orAsHint ? onDisk(id, KeySpace.HINTS, stored, synced) : null;
-            boolean isThere = record != null
-                            && DotLedger.setIn(record)
-                                    .context()
-                                    .join(pruning.of(id, name))
-                                    .covers(written)
+            boolean isThere = Disks.decode(KeySpace.RECORDS, record)
+                            .context()
+                            .join(forgotten(id, name))
+                            .covers(written)
                     || hint != null
                             && HintChecker.parse(hint)
                                     .set()
                                     .context()
                                     .join(pruning.ofAny(name))
-                                    .covers(written)
-                    || record != null && cluster.machine(id).showsOlder && hasSeen(write, record)
-                    || record != null && cluster.machine(id).wipes > 0 && hasSuccessor(write, record)
-                    || purges.hasPurged(id, name, written);
+                                    .covers(written);
+
             copies += isThere ? 1 : 0;
         }
         return copies;
     }
 
-    /**
-     * Returns whether a record contains the version of a write, or has replaced it. A node that recovers from an old
-     * copy of its disk drops the versions that the write replaced, so comparing contexts does not work.
-     */
-    private boolean hasSeen(WriteEvent write, byte[] record) {
-        CausalContext seen = DotLedger.setIn(record).context();
+    /** Adds to the history whether faults destroyed every copy of a write, or restored it after a purge. */
+    private void findLosses(WriteEvent write) {
         WriteId id = ids.get(write.number());
-        return id != null && ledger.dotsOf(id).stream().anyMatch(seen::contains);
-    }
-
-    /**
-     * Returns whether a record contains a version that has replaced a write. Its context may say nothing of that if all
-     * owners have recovered from old copies of their disks.
-     */
-    private boolean hasSuccessor(WriteEvent write, byte[] record) {
-        return DotLedger.setIn(record).versions().stream()
-                .anyMatch(version -> ids.entrySet().stream()
-                        .anyMatch(known -> known.getValue().equals(version.writeId())
-                                && history.pastOf(known.getKey()).contains(write.number())));
+        List<Dot> dots = id == null ? List.of() : ledger.dotsOf(id);
+        if (disks.lossesSince(write.beganNanos())
+                .anyMatch(loss -> dots.stream().noneMatch(loss.left(write.key()).context()::contains))) {
+            history.lostEveryCopy(write);
+        }
+        for (Version version : ledger.versionsOf(write.key(), write.number())) {
+            if (disks.isOnAcceptedSnapshot(version)
+                    && purges.ofAny(write.key())
+                            .join(pruning.ofAny(write.key()))
+                            .contains(version.dot())) {
+                history.restoredAfterPurge(write);
+            }
+        }
     }
 
     private byte @Nullable [] onDisk(String id, KeySpace space, byte[] key, boolean synced) {
@@ -404,7 +432,7 @@ final class InvariantChecker {
                     TestValues.numberIn(Objects.requireNonNull(version.value())),
                     covering(Dot.ofRepeat(version.writeId())));
         }
-        expiry.judgeInstants();
+        history.writes().forEach(this::findLosses);
         List<Dot> nameless = ledger.deletesOtherThan(ids.values());
         unjudged.forEach(one -> findDeletes(one.read(), one.context(), nameless));
         List<String> all = new ArrayList<>(violations);
@@ -448,7 +476,7 @@ final class InvariantChecker {
         if (atNanos > read.endedNanos()) {
             return;
         }
-        SortedSet<Integer> expiring = expiry.covered(read.key(), purged);
+        SortedSet<Integer> expiring = expiry.expired(read.key(), purged, read.values());
         (atNanos <= read.beganNanos() ? read.deletes() : read.perhaps()).addAll(expiring);
         for (WriteEvent write : history.writes()) {
             WriteId id = ids.get(write.number());

@@ -9,6 +9,7 @@ import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.check.History.LateRepeat;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -65,6 +66,8 @@ final class LateRepeats {
             if (run != null && value != null) {
                 Duration age = Duration.ofMillis(
                         machine.clock.wallMillis(cluster.scheduler().nowNanos()) - id.epochMillis());
+                // The id is on the disk only as long as that disk lasts.
+                age = machine.wipes > 0 ? ChronoUnit.FOREVER.getDuration() : age;
                 observer.accept(
                         TestValues.numberIn(value),
                         new LateRepeat(node.equals(firstCoordinators.get(id)), age, machine.runs > run));

@@ -42,7 +42,11 @@ final class MemberFaults {
 
     void join() {
         if (cluster.ids().size() < NODES_MAX) {
-            history.happened(cluster.now().toNanos(), "-- " + cluster.join() + " asks to join");
+            history.happened(
+                    cluster.now().toNanos(),
+                    "-- "
+                            + cluster.join(cluster.zones()
+                                    .get(random.below(cluster.zones().size()))) + " asks to join");
         }
     }
 
@@ -52,7 +56,7 @@ final class MemberFaults {
 
     void replace(String id) {
         if (mayLeave(cluster.members().latest(), id) && cluster.ids().size() < NODES_MAX) {
-            String successor = cluster.join();
+            String successor = cluster.join(cluster.machine(id).member.zone());
             history.happened(cluster.now().toNanos(), "-- " + successor + " replaces " + id);
             var unused = change(id, state -> mayLeave(state, id) ? state.replace(id, successor) : state);
         }
@@ -94,8 +98,7 @@ final class MemberFaults {
     void remove(String id, DiskLosses losses) {
         if (mayLeave(cluster.members().latest(), id) && losses.mayLose(id)) {
             dead.add(id);
-            losses.died(id);
-            cluster.wipe(id);
+            losses.destroy(id);
             removeDead(id);
             awaitGone(id, losses);
         }

@@ -50,7 +50,8 @@ final class MissedWriteChecker {
 
     void judge() {
         if (isFor(plan.profile())) {
-            List<String> differing = AntiEntropyChecker.differing(cluster, plan, MissedWriteChecker::withoutRepeats);
+            List<String> differing =
+                    AntiEntropyChecker.differing(checker.disks, plan, MissedWriteChecker::withoutRepeats);
             differing.forEach(key ->
                     checker.violated("I4 " + key + ": its replicas differ although all missed writes were delivered"));
         }

@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -15,11 +16,10 @@ import java.util.TreeMap;
 /** Injects the faults of a plan and ends each after its duration. */
 final class Nemesis {
 
-    private static final int CLOCK_JUMP_MILLIS_MAX = 3_600_000;
-    private static final int STROBES = 20;
     private static final long STOPPING_NANOS = 100_000_000L;
 
     private final VirtualCluster cluster;
+    private final InvariantChecker checker;
     private final History history;
     private final Plan plan;
     private final LinkFaults links;
@@ -29,16 +29,21 @@ final class Nemesis {
     private final List<String> destructible;
     private final DiskLosses losses;
     private final MemberFaults memberFaults;
+    private final ClockFaults clocks;
+    private final Snapshots snapshots;
     private boolean isStopped;
 
-    Nemesis(VirtualCluster cluster, History history, Plan plan) {
+    Nemesis(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
         this.cluster = cluster;
-        this.history = history;
+        this.checker = checker;
+        this.history = checker.history;
         this.plan = plan;
         this.links = new LinkFaults(cluster, this::after);
         this.destructible = destructible();
         this.memberFaults = new MemberFaults(cluster, history, plan.profile().shape(), this::after);
-        this.losses = new DiskLosses(cluster, history, plan.profile().shape(), this::after);
+        this.losses = new DiskLosses(cluster, checker, this::after);
+        this.clocks = new ClockFaults(cluster, checker, this::after);
+        this.snapshots = new Snapshots(cluster, checker, losses, this::after);
     }
 
     /**
@@ -58,13 +63,14 @@ final class Nemesis {
     }
 
     void start() {
-        for (Fault fault : plan.faults()) {
+        for (Fault fault : plan.steps(Fault.class)) {
             after(fault.atNanos(), () -> strike(fault));
         }
     }
 
     void stop() {
         isStopped = true;
+        clocks.correctAll();
     }
 
     private void strike(Fault fault) {
@@ -73,6 +79,9 @@ final class Nemesis {
         String kind = fault.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         history.happened(
                 cluster.now().toNanos(), "-- " + kind + " (" + id + ", " + fault.lastsNanos() / 1_000_000 + " ms)");
+        if (fault.kind() == FaultKind.HALVES) {
+            checker.occurred(Feature.PARTITIONS);
+        }
         switch (fault.kind()) {
             case CRASH -> crash(id, fault.lastsNanos());
             case POWER_CUT -> cluster.ids().forEach(each -> crash(each, random.between(1, fault.lastsNanos())));
@@ -89,7 +98,7 @@ final class Nemesis {
             case SLOW_PEER -> lasts(fault, id, links.strike(fault, id, List.of(), random));
             case LOST_SUFFIX -> losses.loseSuffix(id, random);
             case WIPE -> losses.wipe(id, fault.lastsNanos());
-            case OLD_COPY -> losses.keepCopy(id, random, fault.lastsNanos());
+            case OLD_COPY -> snapshots.take(random, fault.lastsNanos());
             case JOIN -> memberFaults.join();
             case LEAVE -> memberFaults.leave(id);
             case REMOVE -> memberFaults.remove(id, losses);
@@ -101,8 +110,8 @@ final class Nemesis {
                 after(fault.lastsNanos(), links.strike(fault, id, List.of(), random));
                 memberFaults.compete();
             }
-            case CLOCK_JUMP -> cluster.jumpClock(id, Duration.ofMillis(clockJump(random)));
-            case CLOCK_STROBE -> strobe(id, random, fault.lastsNanos());
+            case CLOCK_JUMP -> clocks.jump(id, random, fault.lastsNanos());
+            case CLOCK_STROBE -> clocks.strobe(id, random, fault.lastsNanos());
             default -> after(fault.lastsNanos(), links.strike(fault, id, owners(random), random));
         }
     }
@@ -123,10 +132,11 @@ final class Nemesis {
         if (cluster.machine(id).run == null || !isSynced && !destructible.contains(id)) {
             return;
         }
+        cluster.crash(id);
         if (!isSynced) {
             history.destroyed(id, cluster.now().toNanos());
+            checker.disks.lostData(List.of());
         }
-        cluster.crash(id);
         after(lastsNanos, () -> cluster.restart(id));
     }
 
@@ -155,31 +165,10 @@ final class Nemesis {
         }
     }
 
-    private static long clockJump(SeededRandom random) {
-        return random.between(-CLOCK_JUMP_MILLIS_MAX, CLOCK_JUMP_MILLIS_MAX);
-    }
-
-    private void strobe(String id, SeededRandom random, long lastsNanos) {
-        long jump = clockJump(random);
-        for (int i = 0; i < STROBES; i++) {
-            long by = i % 2 == 0 ? jump : -jump;
-            after(lastsNanos / STROBES * i, () -> cluster.jumpClock(id, Duration.ofMillis(by)));
-        }
-    }
-
     /** Returns the owners of one of the workload's keys. */
     private List<String> owners(SeededRandom random) {
-        List<String> names = new ArrayList<>(Simulation.keys(plan));
-        if (names.isEmpty()) {
-            return List.of();
-        }
-        String name = names.get(random.below(names.size()));
-        int end = name.indexOf('/');
-        return cluster.members()
-                .owners(
-                        name.substring(0, end),
-                        name.substring(end + 1),
-                        plan.profile().shape().n());
+        List<String> names = plan.allKeys();
+        return names.isEmpty() ? List.of() : checker.disks.owners(names.get(random.below(names.size())));
     }
 
     private void after(long nanos, Runnable what) {

@@ -8,10 +8,13 @@ import io.dynamo.tests.sim.Step.Fault;
 import io.dynamo.tests.sim.Step.Operation;
 import io.dynamo.tests.sim.Step.Verb;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The seed, the profile and all steps of clients and faults of one simulation. Steps can be removed without changing
@@ -19,7 +22,8 @@ import java.util.Objects;
  * {@link Shrinker} varies it. Faults last until {@code endNanos}, even if all clients are done before, so that a plan
  * with fewer operations does not have fewer faults.
  */
-record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingSeed, long endNanos) {
+record Plan(
+        long seed, SimulationProfile profile, Set<Feature> features, List<Step> steps, long timingSeed, long endNanos) {
 
     /** A store that keeps siblings, which is the default. */
     static final String SIBLINGS = VirtualCluster.SIBLINGS_STORE;
@@ -33,9 +37,59 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
     private static final long PAUSE_MAX_NANOS = 60_000_000_000L;
     private static final long CLOG_MAX_NANOS = 25_000_000_000L;
     private static final long FAULT_MAX_NANOS = 5_000_000_000L;
-    private static final long COPY_GAP_NANOS = 6_000_000_000L;
+    private static final long BURST_NANOS = 2_000_000_000L;
+    private static final long SHORT_RUN_NANOS = 12_000_000_000L;
+    // Long enough for tombstones to be purged, and for a snapshot to be restored after that.
+    private static final long LONG_RUN_NANOS = 40_000_000_000L;
     private static final long FAULT_MIN_NANOS = 20_000_000L;
 
+    /** Draws the plan of a predefined profile. */
+    static Plan named(long seed, String name) {
+        Plan base = draw(seed, Profiles.named(name, seed));
+        if (!name.equals(Profiles.SWARM)) {
+            return base;
+        }
+        Set<Feature> features = Feature.draw(seed);
+        long endNanos = features.contains(Feature.PURGING) ? LONG_RUN_NANOS : SHORT_RUN_NANOS;
+        List<Step> steps = base.spreadUntil(endNanos);
+        ApplicationPlan.addCalls(seed, features, endNanos, steps);
+        addFeatureFaults(new SeededRandom(seed, "features"), features, endNanos, steps);
+        return new Plan(seed, base.profile, features, steps, seed, endNanos);
+    }
+
+    /** Returns the steps with pauses between bursts of operations, so that they fill the run and still overlap. */
+    private List<Step> spreadUntil(long nanos) {
+        long lastNanos = steps(Operation.class).stream()
+                .mapToLong(Operation::atNanos)
+                .max()
+                .orElse(0);
+        long pauseNanos = Math.max(0, nanos - lastNanos) / Math.max(1, lastNanos / BURST_NANOS);
+        List<Step> spread = new ArrayList<>(steps);
+        spread.replaceAll(step -> step instanceof Operation operation
+                ? operation.at(operation.atNanos() + operation.atNanos() / BURST_NANOS * pauseNanos)
+                : step);
+        return spread;
+    }
+
+    /** Adds one fault for each feature that is one, since a short run does not draw every kind. */
+    private static void addFeatureFaults(SeededRandom random, Set<Feature> features, long endNanos, List<Step> steps) {
+        for (Feature feature : features) {
+            FaultKind kind = switch (feature) {
+                case MEMBERSHIP_CHANGES -> random.happens(0.5) ? FaultKind.JOIN : FaultKind.LEAVE;
+                case CLOCK_JUMPS -> FaultKind.CLOCK_JUMP;
+                case PARTITIONS -> FaultKind.HALVES;
+                case SNAPSHOTS -> FaultKind.OLD_COPY;
+                default -> null;
+            };
+            if (kind != null) {
+                long atNanos = random.between(endNanos / 20, endNanos / 2);
+                long longestNanos = kind == FaultKind.OLD_COPY ? endNanos * 9 / 10 - atNanos : 2 * FAULT_MAX_NANOS;
+                steps.add(new Fault(steps.size(), kind, atNanos, random.between(longestNanos / 2, longestNanos)));
+            }
+        }
+    }
+
+    /** Draws a plan with clients and faults, but without the application. */
     static Plan draw(long seed, SimulationProfile profile) {
         SeededRandom random = new SeededRandom(seed, "plan");
         // A stream of its own, so that it does not change the other draws.
@@ -54,10 +108,7 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
         if (!profile.faults().kinds().isEmpty()) {
             addFaults(profile, random, steps);
         }
-        if (profile.faults().kinds().contains(FaultKind.OLD_COPY)) {
-            addOldCopies(new SeededRandom(seed, "old copies"), steps);
-        }
-        return new Plan(seed, profile, steps, seed, 0);
+        return new Plan(seed, profile, Collections.emptySet(), steps, seed, 0);
     }
 
     /** Returns whether the nodes start on empty disks and found their cluster, as they do in one run of four. */
@@ -79,7 +130,7 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
     private static void addFaults(SimulationProfile profile, SeededRandom random, List<Step> steps) {
         SimulationProfile.Faults faults = profile.faults();
         List<FaultKind> kinds = new ArrayList<>(faults.kinds());
-        kinds.remove(FaultKind.OLD_COPY);
+
         Map<FaultKind, Long> longest = longest(kinds, random);
         if (profile.workload().deletes() > 0) {
             // Longer than the maximum age of a message.
@@ -89,19 +140,17 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
         long gapMax = faults.gapMax().toNanos();
         for (long at = random.between(50_000_000, gapMax); at < LIMIT_NANOS; at += random.between(gapMin, gapMax)) {
             FaultKind kind = kinds.get(random.below(kinds.size()));
-            double most = Objects.requireNonNull(longest.get(kind));
-            // Logarithmic, because short faults are as interesting as long ones.
-            double length = FAULT_MIN_NANOS * StrictMath.pow(most / FAULT_MIN_NANOS, random.nextDouble());
-            steps.add(new Fault(steps.size(), kind, at, (long) length));
+            steps.add(new Fault(
+                    steps.size(),
+                    kind,
+                    at,
+                    logarithmic(random, FAULT_MIN_NANOS, Objects.requireNonNull(longest.get(kind)))));
         }
     }
 
-    /** Adds the faults with old copies, from a random stream of their own that does not change the other steps. */
-    private static void addOldCopies(SeededRandom random, List<Step> steps) {
-        for (long at = random.between(0, COPY_GAP_NANOS); at < LIMIT_NANOS; at += random.between(0, COPY_GAP_NANOS)) {
-            steps.add(
-                    new Fault(steps.size(), FaultKind.OLD_COPY, at, random.between(FAULT_MIN_NANOS, FAULT_MAX_NANOS)));
-        }
+    /** Draws a duration on a logarithmic scale, because short ones are as interesting as long ones. */
+    static long logarithmic(SeededRandom random, long min, long max) {
+        return (long) (min * StrictMath.pow((double) max / min, random.nextDouble()));
     }
 
     /** Draws the longest duration of each kind of fault. */
@@ -115,30 +164,41 @@ record Plan(long seed, SimulationProfile profile, List<Step> steps, long timingS
     }
 
     Plan with(List<Step> fewer, long otherTimingSeed) {
-        return new Plan(seed, profile, fewer, otherTimingSeed, endNanos);
+        return new Plan(seed, profile, features, fewer, otherTimingSeed, endNanos);
     }
 
     Plan until(long otherEndNanos) {
-        return new Plan(seed, profile, steps, timingSeed, otherEndNanos);
+        return new Plan(seed, profile, features, steps, timingSeed, otherEndNanos);
     }
 
     List<Operation> operationsOf(int client) {
-        List<Operation> operations = new ArrayList<>();
-        for (Step step : steps) {
-            if (step instanceof Operation operation && operation.client() == client) {
-                operations.add(operation);
-            }
-        }
-        return operations;
+        return steps(Operation.class).stream()
+                .filter(operation -> operation.client() == client)
+                .toList();
     }
 
-    List<Fault> faults() {
-        List<Fault> faults = new ArrayList<>();
-        for (Step step : steps) {
-            if (step instanceof Fault fault) {
-                faults.add(fault);
-            }
-        }
-        return faults;
+    <S extends Step> List<S> steps(Class<S> kind) {
+        return steps.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** Returns the keys of the clients, as {@code store/key}. */
+    List<String> clientKeys() {
+        return steps(Operation.class).stream()
+                .map(operation -> operation.store() + "/" + operation.key())
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    List<String> applicationKeys() {
+        return steps(Step.Call.class).stream()
+                .flatMap(call -> call.keys().stream().map(key -> call.store() + "/" + key))
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    List<String> allKeys() {
+        return Stream.concat(clientKeys().stream(), applicationKeys().stream()).toList();
     }
 }

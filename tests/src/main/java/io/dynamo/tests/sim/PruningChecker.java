@@ -1,6 +1,5 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -9,7 +8,6 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedSettings;
-import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
 import java.util.ArrayList;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PruningChecker {
 
     private final VirtualCluster cluster;
-    private final SimulationProfile.Shape shape;
+    private final Disks disks;
     private final DotLedger ledger;
     private final Consumer<String> violated;
     private final Map<String, List<Pruning>> prunings = new TreeMap<>();
@@ -42,9 +40,9 @@ final class PruningChecker {
     /** The entries that a node pruned from a key. */
     private record Pruning(String node, long atNanos, CausalContext entries) {}
 
-    PruningChecker(VirtualCluster cluster, SimulationProfile.Shape shape, DotLedger ledger, Consumer<String> violated) {
+    PruningChecker(VirtualCluster cluster, Disks disks, DotLedger ledger, Consumer<String> violated) {
         this.cluster = cluster;
-        this.shape = shape;
+        this.disks = disks;
         this.ledger = ledger;
         this.violated = violated;
     }
@@ -67,7 +65,7 @@ final class PruningChecker {
                 latest.put(change.key(), after);
                 if (after.isEmpty()) {
                     removed.put(place, shown);
-                } else if (!isNew && !pruned.isEmpty() && !dropsStaleData(node, before, pruned)) {
+                } else if (!isNew && !pruned.isEmpty()) {
                     check(node, StoredKey.parse(change.key()), pruned);
                 }
                 checkNotRestored(node, StoredKey.parse(change.key()), before, after);
@@ -84,13 +82,6 @@ final class PruningChecker {
         }
     }
 
-    /** A node that joins takes over the purge history as an old disk does: it drops versions, and copies them back. */
-    private boolean dropsStaleData(String node, VersionSet before, CausalContext dropped) {
-        NodeCore core = cluster.core(node);
-        return cluster.isOnOlderDisk(node)
-                || exists(before, dropped) && core != null && core.recovery().isPresent();
-    }
-
     private static VersionSet set(byte @Nullable [] record) {
         return record == null ? VersionSet.EMPTY : DotLedger.setIn(record);
     }
@@ -98,8 +89,7 @@ final class PruningChecker {
     private void check(String node, StoredKey key, CausalContext pruned) {
         String name = key.toString();
         String what = "I5 " + name + ": " + node + " prunes " + pruned;
-        for (String owner :
-                cluster.members().owners(key.store(), name.substring(key.store().length() + 1), shape.n())) {
+        for (String owner : disks.owners(name)) {
             VirtualDisk disk = cluster.machine(owner).disk;
             VersionSet synced = set(disk.synced(KeySpace.RECORDS, key.bytes()));
             boolean knows = synced.context().join(of(owner, name)).covers(pruned);
@@ -125,8 +115,10 @@ final class PruningChecker {
     }
 
     private void checkNotRepeatable(String node, String key, CausalContext pruned) {
-        long wallMillis =
-                cluster.machine(node).clock.wallMillis(cluster.scheduler().nowNanos());
+        // The clock may have been set back since the node voted.
+        long wallMillis = Math.max(
+                cluster.clock().millis(),
+                cluster.machine(node).clock.wallMillis(cluster.scheduler().nowNanos()));
         for (Actor actor : pruned.actors()) {
             for (Version version : ledger.createdBy(actor)) {
                 long ageMillis = wallMillis - version.writeId().epochMillis();
@@ -143,6 +135,7 @@ final class PruningChecker {
         List<Version> shown = cluster.machine(node).wipes == 0 ? List.of() : before.versions();
         List<Version> versions = new ArrayList<>(after.versions());
         versions.removeAll(shown);
+        versions.removeIf(disks::isOnAcceptedSnapshot);
         for (Pruning one : prunings.getOrDefault(key.toString(), List.of())) {
             if (exists(versions, one.entries())) {
                 violated.accept("I5 " + key + ": " + node + " stores " + after + ", which contains a version that "
@@ -165,7 +158,9 @@ final class PruningChecker {
 
     /** Returns the entries that a node has pruned from a key. */
     CausalContext of(String node, String key) {
-        return of(key, one -> one.node().equals(node));
+        // A new owner, or one that has lost its disk, copies records that were pruned before.
+        boolean hasCopied = cluster.members().hasBegun() || cluster.machine(node).wipes > 0;
+        return of(key, one -> hasCopied || one.node().equals(node));
     }
 
     /** Returns the entries that any node has pruned from a key. Fallbacks with hints do not learn of pruning. */

@@ -7,7 +7,6 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedMachine;
-import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class PurgeChecker {
 
     private final VirtualCluster cluster;
-    private final SimulationProfile.Shape shape;
+    private final Disks disks;
     private final PruningChecker pruning;
     private final Consumer<String> violated;
     private final Map<String, List<Purge>> purges = new TreeMap<>();
@@ -34,10 +33,9 @@ final class PurgeChecker {
     /** A record that a node purged. */
     private record Purge(String node, long atNanos, CausalContext context) {}
 
-    PurgeChecker(
-            VirtualCluster cluster, SimulationProfile.Shape shape, PruningChecker pruning, Consumer<String> violated) {
+    PurgeChecker(VirtualCluster cluster, Disks disks, PruningChecker pruning, Consumer<String> violated) {
         this.cluster = cluster;
-        this.shape = shape;
+        this.disks = disks;
         this.pruning = pruning;
         this.violated = violated;
     }
@@ -48,30 +46,22 @@ final class PurgeChecker {
             byte[] value = change.value();
             if (change.space() == KeySpace.RECORDS && value == null) {
                 byte[] before = cluster.machine(node).disk.shown(KeySpace.RECORDS, change.key());
-                if (before != null && !cluster.isOnOlderDisk(node)) {
+                if (before != null) {
                     checkPurge(node, StoredKey.parse(change.key()), DotLedger.setIn(before));
                 }
             } else if ((change.space() == KeySpace.RECORDS || change.space() == KeySpace.HINTS) && value != null) {
-                checkNotRestored(node, change.space(), StoredKey.parse(change.key()), setIn(change.space(), value));
+                checkNotRestored(
+                        node, change.space(), StoredKey.parse(change.key()), Disks.decode(change.space(), value));
             }
         }
     }
 
-    private static VersionSet setIn(KeySpace space, byte[] value) {
-        return space == KeySpace.RECORDS
-                ? DotLedger.setIn(value)
-                : HintChecker.parse(value).set();
-    }
-
     private void checkPurge(String node, StoredKey key, VersionSet set) {
-        if (cluster.members().hasBegun()
-                && !cluster.members()
-                        .owners(key.store(), nameOf(key), shape.n())
-                        .contains(node)) {
+        if (cluster.members().hasBegun() && !disks.owners(key.toString()).contains(node)) {
             // A former owner deletes its copy.
             return;
         }
-        for (String owner : cluster.members().owners(key.store(), nameOf(key), shape.n())) {
+        for (String owner : disks.owners(key.toString())) {
             SimulatedMachine machine = cluster.machine(owner);
             // The record must have expired by the clock of each owner.
             if (machine.clock.jumps() == 0
@@ -97,10 +87,6 @@ final class PurgeChecker {
                 .add(new Purge(node, cluster.scheduler().nowNanos(), set.context()));
     }
 
-    private static String nameOf(StoredKey key) {
-        return key.toString().substring(key.store().length() + 1);
-    }
-
     private boolean knows(String owner, StoredKey key, CausalContext context) {
         byte[] record = cluster.machine(owner).disk.synced(KeySpace.RECORDS, key.bytes());
         return record != null
@@ -121,7 +107,7 @@ final class PurgeChecker {
         SimulatedMachine machine = cluster.machine(node);
         // Versions that an old copy of a disk contains may stay there, but must not spread.
         byte[] shown = machine.wipes == 0 ? null : machine.disk.shown(space, key.bytes());
-        List<Version> before = shown == null ? List.of() : setIn(space, shown).versions();
+        List<Version> before = Disks.decode(space, shown).versions();
         for (Purge purge : purges.getOrDefault(key.toString(), List.of())) {
             if (set.context().equals(purge.context())
                     && !DotLedger.visible(key.store(), set).hasValue()) {
@@ -129,7 +115,10 @@ final class PurgeChecker {
                 continue;
             }
             for (Version version : set.versions()) {
-                if (!version.isTombstone() && purge.context().contains(version.dot()) && !before.contains(version)) {
+                if (!version.isTombstone()
+                        && purge.context().contains(version.dot())
+                        && !before.contains(version)
+                        && !disks.isOnAcceptedSnapshot(version)) {
                     violated.accept("I5 " + key + ": " + version + " was purged by " + purge.node() + ", and " + node
                             + " stores it again" + (space == KeySpace.HINTS ? " as a hint" : ""));
                 }
@@ -141,11 +130,18 @@ final class PurgeChecker {
      * Returns whether a node has purged a record whose context covers this one. Where members change, a later owner may
      * never have received a record that the earlier ones have purged.
      */
-    boolean hasPurged(String node, String key, CausalContext context) {
+    private boolean hasPurged(String node, String key, CausalContext context) {
         boolean mayBeLater = cluster.members().hasBegun();
         return purges.getOrDefault(key, List.of()).stream()
                 .anyMatch(purge -> (mayBeLater || purge.node().equals(node))
                         && purge.context().covers(context));
+    }
+
+    /** Returns what any node has purged from a key. */
+    CausalContext ofAny(String key) {
+        return purges.getOrDefault(key, List.of()).stream()
+                .map(Purge::context)
+                .reduce(CausalContext.EMPTY, CausalContext::join);
     }
 
     /** Passes the time and causal context of each purge of a key. */

@@ -15,6 +15,7 @@ import io.dynamo.api.WriteResult;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
 import io.dynamo.tests.check.ReadEvent;
 import io.dynamo.tests.check.WriteEvent;
 import io.dynamo.tests.check.WriteEvent.Outcome;
@@ -135,6 +136,7 @@ final class SimulatedClient {
         private final String key;
         private final SeededRandom random;
         private final String first;
+        private final TrueTime.Interval began = checker.time.now();
 
         Turn(Operation operation, SeededRandom random, String first) {
             this.operation = operation;
@@ -186,12 +188,11 @@ final class SimulatedClient {
                 options.add(Option.askAll());
             }
             long beganNanos = cluster.scheduler().nowNanos();
-            ExpiryChecker.Began began = checker.expiry().begins(first);
             CompletionStage<ReadResult<String>> stage =
                     store(first).get(operation.key(), options.toArray(Option[]::new));
             deadlines.answer(first, key, "a get", stage, (result, failure) -> {
                 if (result != null) {
-                    saw(result, beganNanos, session, began);
+                    saw(result, beganNanos, session);
                 } else if (failure != null) {
                     judge(first, "a get", failure);
                     checker.history.happened(
@@ -202,8 +203,7 @@ final class SimulatedClient {
             });
         }
 
-        private void saw(
-                ReadResult<String> result, long beganNanos, SortedSet<Integer> session, ExpiryChecker.Began began) {
+        private void saw(ReadResult<String> result, long beganNanos, SortedSet<Integer> session) {
             List<Integer> values = new ArrayList<>();
             for (String value : result.siblings()) {
                 values.add(TestValues.numberIn(key, value));
@@ -223,7 +223,9 @@ final class SimulatedClient {
                                             key,
                                             checker.profile().shape().n(),
                                             result.answered()),
-                            result.sessionExpired() ? new TreeSet<>() : session),
+                            checker.history.exemptions.applies(Exemption.SESSION_EXPIRED, result.sessionExpired())
+                                    ? new TreeSet<>()
+                                    : session),
                     result.context(),
                     began);
             TreeSet<Integer> seen = new TreeSet<>(values);
@@ -244,16 +246,13 @@ final class SimulatedClient {
                         .wallMillis(cluster.scheduler().nowNanos());
                 given = Optional.of(new WriteId(wallMillis, random.nextLong()));
             }
-            long lifetimeMillis = lifetimeMillis(write);
-            if (lifetimeMillis > 0) {
-                checker.expiry().begins(key, write.number(), lifetimeMillis);
-            }
+
             attempt(write, known, first, given, 1);
         }
 
         private void attempt(WriteEvent write, Known known, String id, Optional<WriteId> given, int tries) {
             given.ifPresent(named -> checker.asked(id, write, named));
-            int reachable = checker.reachable(id);
+            InvariantChecker.Reach reachable = checker.reachable(id);
             long beganNanos = cluster.scheduler().nowNanos();
             int durable = durable(write);
             List<Option> all = new ArrayList<>();
@@ -271,6 +270,15 @@ final class SimulatedClient {
                     checker.named(write, result.id());
                     checker.acknowledged(write, result);
                     checker.synced(write, result, durable);
+                    if (lifetimeMillis(write) > 0) {
+                        // The lifetime of a retried write counts from its id.
+                        checker.expiry.judgeLifetime(
+                                key,
+                                checker.ledger.versionsOf(key, write.number()),
+                                lifetimeMillis(write),
+                                given.map(named -> began.including(named.epochMillis()))
+                                        .orElse(began));
+                    }
                     learn(write, known, result.context());
                 }
                 if (failure != null) {
@@ -375,7 +383,7 @@ final class SimulatedClient {
         return counted == failure.acknowledged() && counted < failure.required();
     }
 
-    private static Outcome outcomeOf(Throwable failure) {
+    static Outcome outcomeOf(Throwable failure) {
         boolean isRefused =
                 failure instanceof DynamoException known && known.outcome() == io.dynamo.api.Outcome.NOT_APPLIED;
         return isRefused ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;

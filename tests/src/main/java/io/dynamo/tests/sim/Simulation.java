@@ -1,19 +1,20 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.testkit.internal.FaultKind;
+import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
 import io.dynamo.tests.check.History;
 import io.dynamo.tests.check.Timeline;
-import io.dynamo.tests.sim.Step.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +49,33 @@ public final class Simulation {
      * @param hash the digest of all delivered frames and all results of clients
      * @param healedNanos the virtual time at which the faults ended
      * @param timelines the history of the keys with violations
+     * @param features the features that took effect, which may be fewer than were drawn
+     * @param exemptions how often each exemption applied
      */
     public record Report(
-            long seed, List<String> violations, String hash, long events, long healedNanos, String timelines) {}
+            long seed,
+            List<String> violations,
+            String hash,
+            long events,
+            long healedNanos,
+            String timelines,
+            Set<Feature> features,
+            Map<Exemption, Integer> exemptions) {
+
+        /** Creates the report of a run that has recorded neither features nor exemptions. */
+        public Report(
+                long seed, List<String> violations, String hash, long events, long healedNanos, String timelines) {
+            this(
+                    seed,
+                    violations,
+                    hash,
+                    events,
+                    healedNanos,
+                    timelines,
+                    Collections.emptySet(),
+                    Collections.emptyMap());
+        }
+    }
 
     /**
      * Returns the names of the predefined profiles.
@@ -67,11 +92,11 @@ public final class Simulation {
      * @param seed the seed of all random decisions
      */
     public static Report run(long seed, String profile) {
-        return run(Plan.draw(seed, Profiles.named(profile, seed)), Profiles.hasWatchers(profile));
+        return run(Plan.named(seed, profile));
     }
 
     /**
-     * Simulates one seed with a custom profile, and without watchers.
+     * Simulates one seed with a custom profile, and without the application.
      *
      * @param seed the seed of all random decisions
      */
@@ -80,21 +105,33 @@ public final class Simulation {
     }
 
     static Report run(Plan plan) {
-        return run(plan, false);
-    }
-
-    static Report run(Plan plan, boolean hasWatchers) {
         try {
-            VirtualCluster cluster =
-                    new VirtualCluster(plan.timingSeed(), plan.profile(), null, plan.isFoundedBySeeds());
-            return new Simulation(plan, cluster).run(hasWatchers, clients -> {});
-        } catch (RuntimeException e) {
+            return new Simulation(plan, cluster(plan)).run(plan.features().contains(Feature.WATCHES), clients -> {});
+        } catch (RuntimeException | AssertionError e) {
             LOG.error(
                     "seed {}: the simulation failed with an exception; report it as a bug of the simulator",
                     plan.seed(),
                     e);
             return new Report(plan.seed(), List.of("THREW " + e), "", 0, plan.endNanos(), "");
         }
+    }
+
+    private static VirtualCluster cluster(Plan plan) {
+        SeededRandom random = new SeededRandom(plan.seed(), "zones");
+        int zones = plan.features().contains(Feature.ZONES) ? 2 + random.below(2) : 1;
+        Map<String, Integer> nodesByZone = new TreeMap<>();
+        for (int i = 0; i < plan.profile().shape().nodes(); i++) {
+            nodesByZone.merge(zones == 1 ? "" : "zone-" + i % zones, 1, Integer::sum);
+        }
+        VirtualCluster cluster =
+                new VirtualCluster(plan.timingSeed(), plan.profile(), nodesByZone, null, plan.isFoundedBySeeds());
+        List<String> names = cluster.zones();
+        for (int i = 0; i < names.size(); i++) {
+            for (String other : names.subList(0, i)) {
+                cluster.distance(other, names.get(i), Duration.ofMillis(random.between(1, 80)));
+            }
+        }
+        return cluster;
     }
 
     /** Runs the plan. Once the clients have started, {@code ownSteps} may let time pass and add faults. */
@@ -104,15 +141,22 @@ public final class Simulation {
             checker.violated("START the cluster did not become ready");
         }
         List<WatchChecker> watchers = hasWatchers ? WatchChecker.start(cluster, checker, plan) : List.of();
-        Nemesis nemesis = new Nemesis(cluster, checker.history, plan);
+        Application application = new Application(cluster, checker, plan);
+        if (hasWatchers) {
+            application.startWatches();
+        }
+        Nemesis nemesis = new Nemesis(cluster, checker, plan);
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < plan.profile().workload().clients(); i++) {
             clients.add(new SimulatedClient(cluster, checker, "client-" + i, plan.operationsOf(i)));
         }
         clients.forEach(SimulatedClient::start);
+        application.start();
         nemesis.start();
         ownSteps.accept(clients);
-        if (!cluster.runUntil(() -> clients.stream().allMatch(SimulatedClient::isDone), RUN_LIMIT)) {
+        if (!cluster.runUntil(
+                () -> application.hasBegunAllCalls() && clients.stream().allMatch(SimulatedClient::isDone),
+                RUN_LIMIT)) {
             checker.violated("SLOW the clients were not done after " + RUN_LIMIT);
         }
         cluster.run(Duration.ofNanos(
@@ -123,10 +167,18 @@ public final class Simulation {
         if (plan.profile().equals(SimulationProfile.calm()) && checker.failures > 0) {
             checker.violated("CALM " + checker.failures + " operations failed without any fault");
         }
-        new ConvergencePhase(cluster, checker, plan).run(watchers);
+        new ConvergencePhase(cluster, checker, plan).run(watchers, application::readAll);
         List<String> violations = checker.judge();
+        violations.addAll(application.judge());
         return new Report(
-                plan.seed(), violations, cluster.traceHash(), cluster.events(), healedNanos, timelines(violations));
+                plan.seed(),
+                violations,
+                cluster.traceHash(),
+                cluster.events(),
+                healedNanos,
+                timelines(violations, application),
+                checker.features(),
+                checker.history.exemptions.counts());
     }
 
     /**
@@ -154,7 +206,7 @@ public final class Simulation {
         if (isGrowing) {
             cluster.members().begin();
         }
-        for (String name : keys(plan)) {
+        for (String name : plan.clientKeys()) {
             String store = name.substring(0, name.indexOf('/'));
             checker.history.promise(
                     name,
@@ -169,24 +221,13 @@ public final class Simulation {
         }
     }
 
-    /** Returns the keys that a plan's operations use, as {@code store/key}. */
-    static SortedSet<String> keys(Plan plan) {
-        TreeSet<String> keys = new TreeSet<>();
-        for (Step step : plan.steps()) {
-            if (step instanceof Operation operation) {
-                keys.add(operation.store() + "/" + operation.key());
-            }
-        }
-        return keys;
-    }
-
-    private String timelines(List<String> violations) {
+    private String timelines(List<String> violations, Application application) {
         StringBuilder text = new StringBuilder();
-        for (String key : keys(plan)) {
+        for (String key : plan.allKeys()) {
             if (violations.stream().anyMatch(violation -> violation.contains(key + ":"))) {
-                text.append(Timeline.of(checker.history, key));
+                text.append(Timeline.of(checker.history, key)).append(application.timeline(key));
             }
         }
-        return text.toString();
+        return text.isEmpty() && !violations.isEmpty() ? Timeline.of(checker.history, "the cluster") : text.toString();
     }
 }

@@ -1,7 +1,9 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.testkit.internal.FaultKind;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** One planned step of a simulation. All its random details are drawn from its number. */
 sealed interface Step {
@@ -28,6 +30,10 @@ sealed interface Step {
     /** An operation of a client. It begins at its time, or as soon as the client's previous operation is done. */
     record Operation(int number, int client, Verb verb, String store, String key, long atNanos) implements Step {
 
+        Operation at(long otherNanos) {
+            return new Operation(number, client, verb, store, key, otherNanos);
+        }
+
         Operation with(Verb other) {
             return new Operation(number, client, other, store, key, atNanos);
         }
@@ -36,6 +42,47 @@ sealed interface Step {
         public String describe() {
             return "step " + number + ": client-" + client + " at " + atNanos / 1_000_000 + " ms, "
                     + verb.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + store + "/" + key;
+        }
+    }
+
+    /** The methods that the application calls. */
+    enum Method {
+        GET,
+        UPDATE,
+        UPDATE_IF_PRESENT,
+        PUT,
+        DELETE,
+        PUT_ALL,
+        GET_ALL,
+        SCAN;
+
+        boolean storesValue() {
+            return this == UPDATE || this == UPDATE_IF_PRESENT || this == PUT || this == PUT_ALL;
+        }
+
+        Optional<Feature> feature() {
+            return switch (this) {
+                case PUT -> Optional.of(Feature.PUT);
+                case DELETE -> Optional.of(Feature.DELETES);
+                case PUT_ALL, GET_ALL, SCAN -> Optional.of(Feature.BULK);
+                default -> Optional.empty();
+            };
+        }
+    }
+
+    /** A call of the application. It waits for no other call. A lifetime of 0 leaves the expiry to the method. */
+    record Call(int number, Method method, String store, List<String> keys, long lifetimeMillis, long atNanos)
+            implements Step {
+
+        String action() {
+            return method.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                    + (lifetimeMillis == 0 ? "" : " for " + lifetimeMillis + " ms");
+        }
+
+        @Override
+        public String describe() {
+            return "step " + number + ": the application at " + atNanos / 1_000_000 + " ms, " + store + "/" + keys + " "
+                    + action();
         }
     }
 

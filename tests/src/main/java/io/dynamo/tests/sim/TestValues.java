@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /** Creates and parses the values that clients write. Each contains its key, the number of its write, and a checksum. */
 final class TestValues {
@@ -30,12 +29,6 @@ final class TestValues {
     static int numberIn(byte[] value) {
         Matcher form = FORM.matcher(new String(value, StandardCharsets.UTF_8));
         return form.matches() ? numberIn(form.group(1), form.group()) : -1;
-    }
-
-    /** Returns the key of a value; empty if it is corrupt. */
-    static String keyIn(byte @Nullable [] value) {
-        Matcher form = FORM.matcher(value == null ? "" : new String(value, StandardCharsets.UTF_8));
-        return form.matches() ? form.group(1) : "";
     }
 
     /** Returns a value in words for messages, beginning with its key. */

@@ -1,6 +1,7 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.HybridClock;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.testkit.internal.SimulatedMachine;
@@ -51,7 +52,9 @@ final class TombstoneChecker {
             for (Map.Entry<byte[], byte[]> record : machine.disk.scan(KeySpace.RECORDS, new byte[0], null)) {
                 VersionSet set = DotLedger.setIn(record.getValue());
                 String store = StoredKey.parse(record.getKey()).store();
-                if (!DotLedger.visible(store, set).asOf(nowMillis).hasValue()) {
+                // A tombstone from a clock that was ahead is not old enough yet.
+                if (HybridClock.millis(set.highestTimestamp()) <= nowMillis
+                        && !DotLedger.visible(store, set).asOf(nowMillis).hasValue()) {
                     records.add(StoredKey.parse(record.getKey()) + ": is not purged from the disk of " + id + " (" + set
                             + ")");
                 }

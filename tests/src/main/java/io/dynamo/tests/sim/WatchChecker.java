@@ -11,6 +11,7 @@ import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class WatchChecker {
 
     /** Starts the watchers of a plan, each on one of its keys. */
     static List<WatchChecker> start(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
-        List<String> keys = List.copyOf(Simulation.keys(plan));
+        List<String> keys = plan.clientKeys();
         SeededRandom random = new SeededRandom(plan.seed(), "watched");
         List<WatchChecker> all = new ArrayList<>();
         if (!keys.isEmpty()) {
@@ -59,7 +60,7 @@ final class WatchChecker {
         return all;
     }
 
-    private static List<DynamoNode> open(VirtualCluster cluster) {
+    static List<DynamoNode> open(VirtualCluster cluster) {
         return cluster.ids().stream()
                 .map(cluster::node)
                 .filter(Objects::nonNull)
@@ -68,6 +69,7 @@ final class WatchChecker {
 
     private void called(ReadResult<String> read) {
         CausalContext context = ((ContextTokens.Seen) read.context()).causal();
+        checker.expiry.observe(name);
         VersionSet stored = stored();
         List<Version> current = DotLedger.visible(store, stored).versions();
         boolean hasLostValue = current.stream()
@@ -79,10 +81,18 @@ final class WatchChecker {
                 .filter(value -> !shown.contains(value))
                 .filter(value ->
                         current.stream().noneMatch(version -> text(version).equals(value)))
-                .anyMatch(value -> wasSeen(value, context));
-        if (hasLostValue || hasOldValue) {
+                .anyMatch(value -> wasSeen(value, context) && !wasExtendedAfterExpiry(value, context));
+        if ((hasLostValue || hasOldValue)
+                && !checker.history.exemptions.applies(
+                        Exemption.READ_AFTER_DATA_LOSS,
+                        read.answered().stream().anyMatch(this::hasLostData)
+                                || checker.history.destroyedSince(0)
+                                        >= plan.profile().shape().w())) {
             checker.violated("BACK " + name + ": " + watcher + " got " + read.siblings() + " after " + shown + " at "
                     + cluster.now().toMillis() + " ms, from " + read.answered() + "; the members store " + stored);
+        }
+        if (!read.siblings().isEmpty()) {
+            checker.occurred(Feature.WATCHES);
         }
         shown = read.siblings();
         seen = seen.join(context);
@@ -90,15 +100,28 @@ final class WatchChecker {
 
     /** A write that was executed twice has two versions, and the second may be news. */
     private boolean wasSeen(String value, CausalContext context) {
-        List<Version> versions = checker.versionsOf(name, TestValues.numberIn(name, value));
+        List<Version> versions = checker.ledger.versionsOf(name, TestValues.numberIn(name, value));
         return !versions.isEmpty()
                 && versions.stream().map(Version::dot).filter(context::contains).allMatch(seen::contains);
+    }
+
+    /** An expired value is live again if a concurrent write extends it. The read must then have news. */
+    private boolean wasExtendedAfterExpiry(String value, CausalContext context) {
+        return checker.history.exemptions.applies(
+                Exemption.EXPIRED_VALUE_UNSEEN,
+                !seen.covers(context)
+                        && checker.ledger.versionsOf(name, TestValues.numberIn(name, value)).stream()
+                                .anyMatch(version -> checker.expiry.hadExpired(version, Long.MAX_VALUE)));
+    }
+
+    private boolean hasLostData(String id) {
+        return cluster.machine(id).wipes > 0 || checker.history.isDestroyedSince(id, 0);
     }
 
     private VersionSet stored() {
         return cluster.ids().stream()
                 .filter(id -> !cluster.isOnOlderDisk(id))
-                .map(id -> AntiEntropyChecker.onDisk(cluster, plan, id, name))
+                .map(id -> checker.disks.record(id, name))
                 .reduce(VersionSet.EMPTY, VersionSet::merge);
     }
 
@@ -114,7 +137,7 @@ final class WatchChecker {
                 .store(store, Codec.utf8(), reconciler)
                 .get(key, Option.r(plan.profile().shape().n()))
                 .siblings();
-        if (!cluster.runUntil(() -> shown.equals(expected) && watcher.isHealthy(), Watcher.LIMIT)) {
+        if (!cluster.runUntil(() -> shown.equals(expected) && watcher.isHealthy(), checker.watchLimit())) {
             checker.violated(
                     "WATCH " + name + ": " + watcher + " ends with " + shown + ", but a read shows " + expected);
         }

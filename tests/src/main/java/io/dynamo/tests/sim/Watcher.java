@@ -16,6 +16,11 @@ import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.internal.Stores;
 import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.ByteStore.Scanned;
+import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.ByteStore.Write;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.VirtualClock;
 import io.dynamo.testkit.internal.VirtualRuntime;
@@ -60,17 +65,14 @@ public final class Watcher<V> {
     }
 
     /**
-     * Returns the two watchers of a seed. One loses every wake-up, and in one seed of four both do. Another seed of four
-     * has no watchers, since their reads repair replicas and could hide a bug.
+     * Returns the two watchers of a seed. One loses every wake-up, and in one seed of four both do.
      *
      * @param nodes returns the nodes that are open
      */
     public static <V> List<Watcher<V>> of(long seed, VirtualScheduler scheduler, Supplier<List<DynamoNode>> nodes) {
-        return seed % 4 == 3
-                ? List.of()
-                : List.of(
-                        new Watcher<>(scheduler, "watcher-0", seed % 4 == 2, nodes),
-                        new Watcher<>(scheduler, "watcher-1", true, nodes));
+        return List.of(
+                new Watcher<>(scheduler, "watcher-0", seed % 4 == 2, nodes),
+                new Watcher<>(scheduler, "watcher-1", true, nodes));
     }
 
     /** Lets time pass until the listener has its first value. An exception of the listener ends the run. */

@@ -1,6 +1,8 @@
 package io.dynamo.tests.change;
 
 import io.dynamo.api.document.Document;
+import io.dynamo.tests.check.Exemption;
+import io.dynamo.tests.check.Exemptions;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -58,10 +60,12 @@ final class DocumentChecker {
     private final String key;
     private final Supplier<Duration> clock;
     private final Duration settlingAge;
+    private final Exemptions exemptions;
     private final List<Write> writes = new ArrayList<>();
 
     /** No change is settled before it has the {@code settlingAge}, whatever the clocks say. */
-    DocumentChecker(String key, Supplier<Duration> clock, Duration settlingAge) {
+    DocumentChecker(String key, Supplier<Duration> clock, Duration settlingAge, Exemptions exemptions) {
+        this.exemptions = exemptions;
         this.key = key;
         this.clock = clock;
         this.settlingAge = settlingAge;
@@ -176,7 +180,10 @@ final class DocumentChecker {
         missing.andNot(reader.gone);
         BitSet lost = new BitSet();
         missing.stream()
-                .filter(mark -> writes.stream().noneMatch(write -> mayHaveTaken(write, mark, document)))
+                .filter(mark -> writes.stream().noneMatch(write -> mayHaveTaken(write, mark)))
+                .filter(mark -> !exemptions.applies(
+                        Exemption.REMOVAL_BESIDE_COMPACTION,
+                        writes.stream().anyMatch(write -> mayHaveTakenBase(write, mark, document))))
                 .forEach(lost::set);
         refuse("lost", lost, reader);
         reader.gone.or(missing);
@@ -191,16 +198,17 @@ final class DocumentChecker {
         }
     }
 
-    private boolean mayHaveTaken(Write removal, int mark, Document document) {
+    private boolean mayHaveTaken(Write removal, int mark) {
+        return removal.fate != Fate.NOT_APPLIED
+                && (removal.taken.get(mark)
+                        || removal.readsAgain && writes.get(mark / 2).began.compareTo(removal.ended) <= 0);
+    }
+
+    /** A removal that is concurrent with settling takes the whole base, with the old adds that its read has missed. */
+    private boolean mayHaveTakenBase(Write removal, int mark, Document document) {
         Write update = writes.get(mark / 2);
-        if (removal.fate == Fate.NOT_APPLIED) {
-            return false;
-        }
-        if (removal.taken.get(mark) || removal.readsAgain && update.began.compareTo(removal.ended) <= 0) {
-            return true;
-        }
-        // A removal that is concurrent with settling takes the whole base, with the old adds that its read has missed.
-        return mark % 2 == 1
+        return removal.fate != Fate.NOT_APPLIED
+                && mark % 2 == 1
                 && (removal.isDelete || removal.removedSum.equals(sumOf(update.number)))
                 && !update.past.get(2 * removal.number)
                 && document.settledMillis() > removal.settledMillis

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.document.Document;
 import io.dynamo.tests.change.DocumentChecker.Fate;
 import io.dynamo.tests.change.DocumentChecker.Write;
+import io.dynamo.tests.check.Exemptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Shows wrong documents to the {@link DocumentChecker}. */
 class DocumentCheckerTest {
-    private final DocumentChecker checker = new DocumentChecker("k", () -> Duration.ZERO, Duration.ofSeconds(5));
+    private final DocumentChecker checker =
+            new DocumentChecker("k", () -> Duration.ZERO, Duration.ofSeconds(5), new Exemptions());
 
     private Document update(Document old, Fate fate) {
         Write write = checker.begin("a");

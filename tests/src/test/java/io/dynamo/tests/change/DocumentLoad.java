@@ -12,6 +12,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.testkit.internal.VirtualHosts;
 import io.dynamo.tests.change.DocumentChecker.Fate;
 import io.dynamo.tests.change.DocumentChecker.Write;
+import io.dynamo.tests.check.Exemptions;
 import io.dynamo.tests.sim.Watcher;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,14 +52,20 @@ final class DocumentLoad {
 
     /** Starts the load. It leaves out the nodes that are in {@code idle} at the time. */
     DocumentLoad(
-            VirtualHosts hosts, Deployment cluster, Random random, Set<String> idle, String key, boolean hasDeletes) {
+            VirtualHosts hosts,
+            Deployment cluster,
+            Random random,
+            Set<String> idle,
+            String key,
+            boolean hasDeletes,
+            Exemptions exemptions) {
         this.idle = idle;
         this.hosts = hosts;
         this.cluster = cluster;
         this.random = random;
         this.key = key;
         this.hasDeletes = hasDeletes;
-        this.checker = new DocumentChecker(key, hosts::now, MESSAGE_LIFETIME);
+        this.checker = new DocumentChecker(key, hosts::now, MESSAGE_LIFETIME, exemptions);
         tick();
     }
 

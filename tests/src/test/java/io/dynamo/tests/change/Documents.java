@@ -60,10 +60,13 @@ public final class Documents {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         cluster = new Deployment(hosts, "", false).seeds('a', 'b');
         story = new Story(hosts);
-        watchers = Watcher.of(
-                seed,
-                hosts.scheduler(),
-                () -> cluster.open().stream().map(cluster::node).toList());
+        // Some seeds have no watchers, since their reads repair replicas and could hide a bug.
+        watchers = seed % 4 == 3
+                ? List.of()
+                : Watcher.of(
+                        seed,
+                        hosts.scheduler(),
+                        () -> cluster.open().stream().map(cluster::node).toList());
     }
 
     /** Runs one seed. The report has the first violation, and the faults until then. */
@@ -77,8 +80,8 @@ public final class Documents {
             start(String.valueOf(nextId++));
         }
         cluster.awaitReady();
-        loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", false));
-        loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", true));
+        loads.add(new DocumentLoad(hosts, cluster, random, idle, "kept", false, story.exemptions));
+        loads.add(new DocumentLoad(hosts, cluster, random, idle, "deleted", true, story.exemptions));
         // Only one document is watched, so that the reads of watchers do not repair the other.
         watchers.forEach(loads.get(hosts.scheduler().random("watched").below(loads.size()))::watch);
         doClocksJump = random.nextInt(4) > 0;
@@ -283,6 +286,8 @@ public final class Documents {
     }
 
     private void changeMembers() {
+        // A node whose clock is wrong is not ready.
+        correctClocks();
         cluster.awaitReady();
         if (cluster.running().size() < 4 || random.nextBoolean()) {
             story.note(nextId + " joins");

@@ -191,17 +191,25 @@ class HistoryCheckerTest extends HistoryFixture {
 
     @Test
     void acknowledgedWrite_lostAfterWCopiesWereDestroyed_isNotJudged() {
-        put(Outcome.OK);
+        history.lostEveryCopy(put(Outcome.OK));
         history.destroyed("a", 10);
         history.destroyed("b", 11);
         end(List.of());
         assertThat(HistoryChecker.check(history)).isEmpty();
     }
 
+    @Test
+    void acknowledgedWrite_lostAlthoughASnapshotHadIt_isLost() {
+        put(Outcome.OK);
+        List.of("a", "b", "c").forEach(node -> history.destroyed(node, 10));
+        end(List.of());
+        assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I1");
+    }
+
     /** A fallback may have been one of the W. */
     @Test
     void acknowledgedWrite_lostAfterAnOwnerAndAnotherNodeLostCopies_isNotJudged() {
-        put(Outcome.OK);
+        history.lostEveryCopy(put(Outcome.OK));
         history.destroyed("a", 10);
         history.destroyed("elsewhere", 12);
         end(List.of());
@@ -210,7 +218,7 @@ class HistoryCheckerTest extends HistoryFixture {
 
     @Test
     void acknowledgedWrite_lostAfterFewerCopiesWereDestroyed_isLost() {
-        put(Outcome.OK);
+        history.lostEveryCopy(put(Outcome.OK));
         history.destroyed("a", 10);
         history.destroyed("a", 11);
         end(List.of());
@@ -222,6 +230,7 @@ class HistoryCheckerTest extends HistoryFixture {
         history.destroyed("a", 10);
         history.destroyed("b", 10);
         WriteEvent late = history.begin("k", false, "c1", 20, new TreeSet<>());
+        history.lostEveryCopy(late);
         late.answered(Outcome.OK, 30, "");
         end(List.of());
         assertThat(HistoryChecker.check(history)).singleElement().asString().startsWith("I1");
@@ -267,7 +276,7 @@ class HistoryCheckerTest extends HistoryFixture {
 
     @Test
     void staleRead_afterAllCopiesWereGoneAtOnce_isNotJudged() {
-        put(Outcome.OK);
+        history.lostEveryCopy(put(Outcome.OK));
         history.wiped("a", 5);
         history.wiped("b", 6);
         history.restored("a", 10);
@@ -279,7 +288,7 @@ class HistoryCheckerTest extends HistoryFixture {
 
     @Test
     void acknowledgedWrite_copiesDestroyedInTurn_isLost() {
-        put(Outcome.OK);
+        history.lostEveryCopy(put(Outcome.OK));
         history.wiped("a", 5);
         history.restored("a", 10);
         history.wiped("b", 11);
@@ -295,6 +304,7 @@ class HistoryCheckerTest extends HistoryFixture {
         history.wiped("a", 5);
         history.restored("a", 10);
         history.wiped("d", 11);
+        history.lostEveryCopy(history.writes().get(0));
         history.restored("d", 15);
         end(List.of());
         assertThat(HistoryChecker.check(history)).isEmpty();

@@ -21,21 +21,21 @@ final class DurabilityBugs {
                             "if (uncommitted == null || uncommitted.isAhead()) {",
                             "if (uncommitted == null || !uncommitted.batch().met.get()) {")
                     .breaks("I1", "I6", "I8")
-                    .inProfile("disks")
+                    .inProfile("swarm")
                     .failsTest("MintingTest", "duplicateOfAStagedWrite_isNotAcknowledgedBeforeItIsDurable"),
             PlantedBug.named("the write buffer has no bound")
                     .in("WriteBuffer", "if (before >= max) {", "if (before >= 100 * max) {")
                     .breaks("I11")
-                    .inProfile("buffered")
+                    .inProfile("swarm")
                     .failsTest("WriteBufferTest", "write_atTheBufferLimit_waitsForTheDisk"),
             PlantedBug.named("a durable write is acknowledged from the write buffer")
                     .in("RecordPolicy", "entriesMax, true, 0)", "entriesMax, true, aheadMax)")
                     .breaks("I8")
-                    .inProfile("buffered")
+                    .inProfile("swarm")
                     .failsTest("WriteBufferTest", "durableWrite_waitsForTheDisk"),
             PlantedBug.named("with one-of-n, the chosen replica is not asked to sync")
                     .in("WriteRequest", "|| peer == syncing;", "|| peer == syncing && peer.isSelf();")
                     .breaks("I8")
-                    .inProfile("buffered")
+                    .inProfile("swarm")
                     .failsTest("OneOfNTest", "write_isSyncedByOneReplica_andNotByItsCoordinator"));
 }

@@ -16,21 +16,21 @@ final class HandoffBugs {
                         }
                         """)
                     .breaks("HINT", "I1", "I6", "I8")
-                    .inProfile("fallbacks"),
+                    .inProfile("swarm"),
             PlantedBug.named("a hint is deleted although it changed during its delivery")
                     .in("PendingHandoffs", " || !record.set().equals(sent)", "")
                     .breaks("HINT", "I1", "I6", "I8")
-                    .inProfile("fallbacks")
+                    .inProfile("swarm")
                     .failsTest("HandoffTest", "writeDuringDelivery_isKeptAndDeliveredLater"),
             PlantedBug.named("a hint is deleted when the first of its targets has it")
                     .in("PendingHandoffs", "record.hint().without(target)", "Hint.NONE")
                     .breaks("HINT", "I1", "I6", "I8")
-                    .inProfile("fallbacks")
+                    .inProfile("swarm")
                     .failsTest("HandoffTest", "hintWithTwoTargets_isDeletedWhenBothHaveIt"),
             PlantedBug.named("hints are not delivered after a restart")
                     .in("PendingHandoffs", "hints.mayBeIn(partition);", "")
                     .breaks("HEAL", "I8")
-                    .inProfile("fallbacks")
+                    .inProfile("swarm")
                     .failsTest("HandoffTest", "hint_survivesRestartOfItsFallback"),
             PlantedBug.named("missed writes are not recorded")
                     .in("WriteRequest", "if (!missed.isEmpty()) {", "if (missed.size() > 9) {")

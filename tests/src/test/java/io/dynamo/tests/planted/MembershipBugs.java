@@ -35,7 +35,7 @@ final class MembershipBugs {
             PlantedBug.named("a write to a moving partition needs no quorum of the next owners")
                     .in("Quorum", "isWrite() ? PreferenceList.moving(snapshot, store, partition) : null", "null")
                     .breaks("I4", "I6", "I8", "I1")
-                    .inProfile("growing")
+                    .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "largerN_whileRecordsAreCopied_writeNeedsTheNextOwners"),
             PlantedBug.named("a new owner serves reads before it has its data")
                     .in(
@@ -47,7 +47,7 @@ final class MembershipBugs {
                             "recovery().ownersChange(owned, moving)",
                             "recovery().ownersChange(owned, new BitSet())")
                     .breaks("I4", "I6", "I8", "I1")
-                    .inProfile("growing")
+                    .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
             PlantedBug.named("after N is raised, empty replicas answer reads")
                     .in(
@@ -59,11 +59,11 @@ final class MembershipBugs {
                             "recovery().ownersChange(owned, moving)",
                             "recovery().ownersChange(owned, state.changesN() ? new BitSet() : moving)")
                     .breaks("I4", "I6", "I8")
-                    .inProfile("growing")
+                    .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewOwnersServeReads"),
             PlantedBug.named("a former owner keeps its records")
                     .in("FormerRecords", "if (!data.replica().owns(key)) {", "if (partition < 0) {")
                     .breaks("PURGE")
-                    .inProfile("growing")
+                    .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "smallerN_formerOwnersDeleteTheirRecords"));
 }

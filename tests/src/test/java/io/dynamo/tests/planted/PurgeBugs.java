@@ -11,13 +11,13 @@ final class PurgeBugs {
             PlantedBug.named("a vote to purge is answered before it is synced")
                     .in("Tombstones", "batch.raiseTo(Durability.SYNC);", "")
                     .breaks("I5")
-                    .inProfile("deletes")
+                    .inProfile("swarm")
                     .failsTest("PurgeTest", "vote_isSynced"),
             PlantedBug.named("a purge removes a record that has changed since the vote")
                     .in("Tombstones", "record.digest(one.key()).equals(one.digest())", "true")
                     .in("Tombstones", "isDue(one.key(), record)", "true")
                     .breaks("I1", "I5", "I6")
-                    .inProfile("deletes")
+                    .inProfile("swarm")
                     .failsTest("PurgeTest", "writeBeforeTheOrder_isKept"),
             PlantedBug.named("an expiring value is dropped before it expires")
                     .in(
@@ -26,7 +26,7 @@ final class PurgeBugs {
                             "return set.nextDropMillis(policy.hasLosers(key, set)) == DueQueue.NEVER ? DueQueue.NEVER : 1;")
                     .in("ExpiringValues", "record.asOf(nowMillis,", "record.asOf(Long.MAX_VALUE - 1,")
                     .breaks("I1", "I5", "I6")
-                    .inProfile("expiry")
+                    .inProfile("swarm")
                     .failsTest("PurgeTest", "expiredRecord_isPurgedOnEveryOwner_onlyAfterItsExpiry"),
             PlantedBug.named("pruning restarts the counter of an actor that is in use")
                     .in(
@@ -37,14 +37,14 @@ final class PurgeBugs {
                     .in("StoredRecord", "current != null && current.drew(actor)", "false")
                     .in("StoredRecord", "own != null && rest.context().highest(own) == 0 ? null : own", "own")
                     .breaks("I9")
-                    .inProfile("deletes")
+                    .inProfile("swarm")
                     .failsTest("VectorPruningTest", "entryOfARunningNode_withoutALiveVersion_keepsItsCounter"),
             PlantedBug.named("the entry of a live version is pruned")
                     .in("ObsoleteEntries", ".only(actor -> !set.hasLiveOf(actor))", "")
                     .in("ObsoleteEntries", ".filter(actor -> !set.hasLiveOf(actor))", "")
                     .in("VersionSet", "hasLiveOf(actor) || stays.test(actor)", "stays.test(actor)")
                     .breaks("I1", "I3", "I5", "I6", "BROKEN", "THREW")
-                    .inProfile("deletes")
+                    .inProfile("swarm")
                     .failsTest("VectorPruningTest", "entryOfALiveVersion_stays"),
             PlantedBug.named("entries are pruned while their writes may still be repeated")
                     .in("ObsoleteEntries", "nowMillis - policy.millis()", "nowMillis")
@@ -53,7 +53,7 @@ final class PurgeBugs {
                             "sorted.get(policy.entries() - 1) + policy.millis()",
                             "sorted.get(policy.entries() - 1)")
                     .breaks("I3")
-                    .inProfile("deletes")
+                    .inProfile("swarm")
                     .failsTest(
                             "VectorPruningTest", "entriesOfEndedIncarnations_arePrunedOnEveryOwner_onlyWhenOldEnough"));
 }

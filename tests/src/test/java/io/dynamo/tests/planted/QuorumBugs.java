@@ -20,7 +20,7 @@ final class QuorumBugs {
                         return isOwn ?\
                         """)
                     .breaks("I1", "I6", "I8")
-                    .inProfile("disks")
+                    .inProfile("swarm")
                     .failsTest("ReadTest", "corruptRecord_isAnErrorNotAMissingKey"),
             PlantedBug.named("\"not found\" outvotes a value")
                     .in(
@@ -39,7 +39,7 @@ final class QuorumBugs {
             PlantedBug.named("a read ignores its session")
                     .in("ReadRequest", "return session.isSatisfiedBy(merged);", "return true;")
                     .breaks("I7")
-                    .inProfile("fallbacks")
+                    .inProfile("swarm")
                     .failsTest("SessionTest", "readThroughAnotherNode_findsTheSessionsOwnWrite"),
             PlantedBug.named("read repair sends only the newest sibling")
                     .in("ReadRequest", "merge(key, merged, store", "merge(key, merged.lastWriteOnly(), store")
@@ -53,7 +53,7 @@ final class QuorumBugs {
                             "known == null || !call.isOwner || known.merge(merged) == known",
                             "known == null || !known.isEmpty()")
                     .breaks("I4")
-                    .inProfile("crashes")
+                    .inProfile("swarm")
                     .failsTest("ReadTest", "readRepair_staleReplicaIsBroughtUpToDate"),
             PlantedBug.named("a duplicated acknowledgement counts twice towards W")
                     .in(

@@ -44,7 +44,7 @@ final class RecoveryBugs {
                             "engine.acknowledgeRollback(); String found = \"\";")
                     .in("DirectoryHighWaterMarks", "known == null", "true")
                     .breaks("I1", "I6")
-                    .inProfile("disks")
+                    .inProfile("swarm")
                     .failsTest("RestoredDirectoryTest", "rolledBackDisk_refusesReads_untilRecovered"),
             PlantedBug.named("members do not recognise an old copy of a data directory")
                     .in("DirectoryHighWaterMarks", "known == null", "true")

@@ -42,7 +42,7 @@ final class RetryBugs {
                             "Outcome.NOT_APPLIED;")
                     .in("ForwardRequest", "RetryOutcomes.unknownOnFailure(mine, result)", "result")
                     .breaks("I8")
-                    .inProfile("disks")
+                    .inProfile("swarm")
                     .failsTest("OutcomeTest", "forwardedPut_minted_thenTooFewReplicasForTheSender_isUnknown"),
             PlantedBug.named("each repeat of a write gets a dot of its own")
                     .in("Replica", "write.attempt() == Attempt.RETRY_CHECKED", "false")

@@ -24,10 +24,10 @@ final class VersionBugs {
             PlantedBug.named("a failed commit does not end the incarnation")
                     .in("Replica", "incarnations.end(failure);", "")
                     .breaks("I9")
-                    .inProfile("disks")
+                    .inProfile("swarm")
                     .failsTest("MintingTest", "failedCommit_endsTheIncarnation_andNothingUnsavedIsAcknowledged"),
             PlantedBug.named("a merge keeps only one of the siblings that both sides hold")
-                    .in("VersionSet", "kept.add(versions[i].isDropped() ? other.versions[j] : versions[i]);", """
+                    .in("VersionSet", "kept.add(versions[i].merge(other.versions[j]));", """
                         if (kept.isEmpty()) {
                             kept.add(versions[i]);
                         }
@@ -67,7 +67,7 @@ final class VersionBugs {
                             "record.merge(store.lastWriteOnly()"
                                     + " ? record.set().merge(received).lastWriteOnly() : received)")
                     .breaks("I1", "I4", "I6", "I12")
-                    .inProfile("clocks")
+                    .inProfile("swarm")
                     .failsTest("LastWriteWinsTest", "lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives"),
             PlantedBug.named("siblings expire one by one")
                     .in("VersionSet", "(isLastWriteOnly ? lastWriteOnly() : this).expiresAtMillis()", "0")
@@ -75,7 +75,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
             PlantedBug.named("a dropped sibling is never restored")
-                    .in("VersionSet", "versions[i].isDropped() ? other.versions[j] : versions[i]", "versions[i]")
+                    .in("VersionSet", "versions[i].merge(other.versions[j])", "versions[i]")
                     .breaks("I4")
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "droppedSibling_isRestoredByAntiEntropy"),
@@ -91,12 +91,12 @@ final class VersionBugs {
                                 .toList()).lastWriteOnly()
                         """)
                     .breaks("I12")
-                    .inProfile("expiry")
+                    .inProfile("swarm")
                     .failsTest("ExpiryTest", "lastWriteWins_expiredWinner_staysTheWinner"),
             PlantedBug.named("an expired value is read until it is overwritten")
                     .in("NodeByteStore", "visible.asOf(node.clock().earliestMillis())", "visible")
                     .breaks("I5")
-                    .inProfile("expiry"),
+                    .inProfile("swarm"),
             PlantedBug.named("a replica extends the lifetime of a version that it stores")
                     .in("Replica", "record.merge(received)", """
                         record.merge(VersionSet.of(received.context(), received.versions().stream()
@@ -105,6 +105,6 @@ final class VersionBugs {
                                 .toList()))
                         """)
                     .breaks("I9")
-                    .inProfile("expiry")
+                    .inProfile("swarm")
                     .failsTest("ExpiryTest", "expiry_isSetByTheCoordinator_andReplicatedUnchanged"));
 }

@@ -17,7 +17,7 @@ final class WatchBugs {
                             "Arrays.equals(hash(read), shown)",
                             "read.values().isEmpty() || Arrays.equals(hash(read), shown)")
                     .breaks("WATCH")
-                    .inProfile("deletes"),
+                    .inProfile("swarm"),
             PlantedBug.named("a watch reads one replica, without a session")
                     .in("KeyWatch", "get(Option.session(session))", "get(Option.r(1))")
                     .breaks("BACK")

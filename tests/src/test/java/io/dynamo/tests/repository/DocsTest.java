@@ -3,6 +3,7 @@ package io.dynamo.tests.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.internal.Library;
+import io.dynamo.tests.check.Exemption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the documents: their links, the classes and tests they name, and their length. */
 class DocsTest {
@@ -66,6 +68,22 @@ class DocsTest {
         }
         assertThat(names).as("names read").isGreaterThanOrEqualTo(namesMin);
         assertThat(missing).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void exemption_ofTheSimulation_quotesTheUserDocumentation(Exemption exemption) {
+        Path table = document("docs/reliability.md");
+        String row = Repository.read(table)
+                .lines()
+                .filter(line -> line.startsWith("| `" + exemption + "` |"))
+                .findFirst()
+                .orElseThrow();
+        String page =
+                LINK.matcher(row).results().findFirst().orElseThrow().group(1).split("#")[0];
+        String text =
+                Repository.read(table.resolveSibling(page)).replace(row, "").replaceAll("[\\s*]+", " ");
+        assertThat(row.split(" \\| ")[1].split(" … ")).allMatch(text::contains, "stands in " + page);
     }
 
     private Map<String, List<Path>> sourcesByName() {

@@ -11,92 +11,121 @@ import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.Exemption;
+import io.dynamo.tests.check.Exemptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker for expiring values on hand-made versions and reads. */
 class ExpiryCheckerTest {
 
     private static final String KEY = "things/key-0";
+    private static final String LWW_KEY = "latest/key-0";
     private static final Actor ACTOR = new Actor(1, 2, 3);
     private static final long LIFE = 1_000;
 
     private final VirtualCluster cluster = new VirtualCluster(1, SimulationProfile.calm());
     private final List<String> violations = new ArrayList<>();
-    private final DotLedger ledger = new DotLedger(new CoordinationChecker(node -> false), this::wallMillis);
-    private final ExpiryChecker judge = new ExpiryChecker(cluster, ledger, violations::add);
+    private final DotLedger ledger = new DotLedger(new CoordinationChecker(node -> false));
+    private final List<VersionSet> copies = new ArrayList<>();
+    private final Exemptions exemptions = new Exemptions();
+    private final TrueTime time = new TrueTime(cluster, SimulationProfile.calm());
+    private final ExpiryChecker judge =
+            new ExpiryChecker(key -> copies, ledger, time, Duration.ofMinutes(1), exemptions, violations::add);
     private final CausalContext seen = CausalContext.of(List.of(new Dot(ACTOR, 2)), List.of());
 
-    private long wallMillis() {
-        return cluster.machine("a").clock.wallMillis(cluster.scheduler().nowNanos());
+    @BeforeEach
+    void linkTheNodes() {
+        cluster.settle();
+        time.now();
     }
 
-    /** Records write NUMBER, with the next number as its timestamp. */
-    private void written(int number, long expiresAtMillis) {
-        written(number, number + 1, expiresAtMillis);
-    }
-
-    private void written(int number, long timestamp, long expiresAtMillis) {
-        byte[] value = TestValues.of(KEY, number).getBytes(StandardCharsets.UTF_8);
+    /** Records a write whose coordinator has seen the earlier ones. A lifetime of 0 never ends. */
+    private Version written(String key, int number, long timestamp, long lifetimeMillis) {
+        long now = cluster.clock().millis();
+        Dot dot = new Dot(ACTOR, number + 1);
         Version version = new Version(
-                new Dot(ACTOR, number + 1), timestamp, expiresAtMillis, new WriteId(1_600_000_000_000L, number), value);
-        ledger.enter("a", KEY, VersionSet.of(CausalContext.EMPTY, List.of(version)));
+                dot,
+                timestamp,
+                lifetimeMillis == 0 ? 0 : now + lifetimeMillis,
+                new WriteId(now, number),
+                TestValues.of(key, number).getBytes(StandardCharsets.UTF_8));
+        ledger.enter("a", key, VersionSet.of(CausalContext.of(List.of(dot), List.of()), List.of(version)));
+        return version;
+    }
+
+    private Set<Integer> expiredWithCopy(Version... siblings) {
+        copies.add(VersionSet.of(CausalContext.EMPTY, List.of(siblings)));
+        judge.observe(KEY);
+        return judge.expired(KEY, seen, List.of());
     }
 
     @Test
     void valueReadAfterItsExpiry_isFound() {
-        written(0, wallMillis() + LIFE);
-        judge.judge(KEY, List.of(0), seen, judge.begins("a"), false);
+        written(KEY, 0, 1, LIFE);
+        judge.judge(KEY, List.of(0), seen, time.now());
         assertThat(violations).isEmpty();
         cluster.run(Duration.ofSeconds(2));
-        judge.judge(KEY, List.of(0), seen, judge.begins("a"), false);
-        assertThat(violations).singleElement().asString().startsWith("I5 " + KEY + ": value #0 had expired");
+        judge.judge(KEY, List.of(0), seen, time.now());
+        assertThat(violations).singleElement().asString().startsWith("I5 " + KEY + ": had expired");
     }
 
     @Test
-    void missingValue_isExcusedOnlyIfExpiredByTheReadersClock() {
-        written(0, wallMillis() + LIFE);
-        ExpiryChecker.Began read = judge.begins("a");
-        assertThat(judge.expired(KEY, seen, read)).isEmpty();
+    void expiredValueThatReturnsWithALaterWrite_isFound() {
+        written(KEY, 0, 1, LIFE);
         cluster.run(Duration.ofSeconds(2));
-        assertThat(judge.expired(KEY, seen, read)).containsExactly(0);
-        assertThat(judge.expired(KEY, CausalContext.EMPTY, read)).isEmpty();
+        judge.writesBlindly(1);
+        written(KEY, 1, 2, 0);
+        judge.judge(KEY, List.of(0, 1), seen, time.now());
+        assertThat(violations).singleElement().asString().endsWith("has returned with a later write");
     }
 
     @Test
-    void lastWriteWins_valueOverwrittenByAnExpiringOne_isFound() {
-        written(0, 0);
-        written(1, wallMillis() + LIFE);
-        judge.judge(KEY, List.of(0), seen, judge.begins("a"), false);
-        assertThat(violations).isEmpty();
-        judge.judge(KEY, List.of(0), seen, judge.begins("a"), true);
-        assertThat(violations).singleElement().asString().startsWith("I12 " + KEY + ": value #0 was read although #1");
+    void missingSibling_isExemptOnlyIfAReplicaLackedTheOneThatLivesLonger() {
+        Version brief = written(KEY, 0, 1, LIFE);
+        Version lasting = written(KEY, 1, 2, 0);
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(expiredWithCopy(brief, lasting)).isEmpty();
+        assertThat(expiredWithCopy(brief.asTombstone(), lasting)).isEmpty();
+        assertThat(expiredWithCopy(brief)).containsExactly(0);
+        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.EXTENSION_ARRIVED_LATE);
     }
 
     @Test
-    void lastWriteWins_valueOverwrittenByOneFromTheFuture_isFoundWithinTheSkew() {
-        written(0, 0);
-        written(1, HybridClock.at(60_000_000), wallMillis() + LIFE);
-        judge.judge(KEY, List.of(0), seen, judge.begins("a"), true);
-        assertThat(violations).hasSize(1);
+    void earlyExpiry_isExemptOnlyIfMostClocksAreWrong() {
+        Version value = written(KEY, 0, 1, Duration.ofMinutes(30).toMillis());
+        cluster.jumpClock("a", Duration.ofHours(1));
+        assertThat(expiredWithCopy(value)).isEmpty();
+        cluster.jumpClock("b", Duration.ofHours(1));
+        assertThat(expiredWithCopy(value)).containsExactly(0);
+        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.NO_MAJORITY_OF_CLOCKS);
+    }
+
+    @Test
+    void lastWriteWins_valueOverwrittenByAnExpiringOne_isFoundWithinTheSkew() {
+        written(LWW_KEY, 0, 1, 0);
+        written(LWW_KEY, 1, HybridClock.at(60_000_000), LIFE);
+        judge.judge(LWW_KEY, List.of(0), seen, time.now());
+        assertThat(violations)
+                .singleElement()
+                .asString()
+                .startsWith("I12 " + LWW_KEY + ": value #0 was read although #1");
         // The next write replaces a version from further in the future.
-        written(2, HybridClock.at(60_001_000), wallMillis() + LIFE);
-        judge.judge(KEY, List.of(0), seen.with(new Dot(ACTOR, 3)), judge.begins("a"), true);
+        written(LWW_KEY, 2, HybridClock.at(60_001_000), LIFE);
+        judge.judge(LWW_KEY, List.of(0), seen.with(new Dot(ACTOR, 3)), time.now());
         assertThat(violations).as("by #1 alone, again").hasSize(2);
     }
 
     @Test
-    void expiryMatchingNoCoordinatorsClock_isFound() {
-        judge.begins(KEY, 0, LIFE);
-        written(0, wallMillis() + LIFE);
-        judge.judgeInstants();
+    void wrongLifetime_isFound() {
+        judge.judgeLifetime(KEY, List.of(written(KEY, 0, 1, LIFE)), LIFE, time.now());
         assertThat(violations).isEmpty();
-        judge.begins(KEY, 1, LIFE);
-        written(1, wallMillis() + 2 * LIFE);
-        judge.judgeInstants();
-        assertThat(violations).singleElement().asString().startsWith("I5 " + KEY + ": value #1 does not expire");
+        judge.judgeLifetime(KEY, List.of(written(KEY, 1, 2, 2 * LIFE)), LIFE, time.now());
+        assertThat(violations).singleElement().asString().contains("with a lifetime of 1000 ms");
     }
 }

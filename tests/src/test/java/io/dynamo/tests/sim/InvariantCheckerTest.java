@@ -119,13 +119,15 @@ class InvariantCheckerTest {
                 .async()
                 .put("k", "v", Context.none());
         cluster.run(Duration.ofSeconds(5));
-        assertThat(checker.reachable("a")).isEqualTo(3);
+        assertThat(checker.reachable("a").ofCoordinator()).isEqualTo(3);
 
         List<String> others = List.of("b", "c", "d");
         others.forEach(from -> others.forEach(to -> cluster.cut(from, to)));
         cluster.run(Duration.ofSeconds(10));
 
-        assertThat(checker.reachable("a")).as("the coordinator, and a itself").isEqualTo(2);
+        assertThat(checker.reachable("a").ofCoordinator())
+                .as("the coordinator, and a itself")
+                .isEqualTo(2);
     }
 
     @Test

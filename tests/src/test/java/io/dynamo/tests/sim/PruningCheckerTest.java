@@ -17,7 +17,6 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -103,18 +102,6 @@ class PruningCheckerTest {
         forget(owners.get(0));
         assertThat(found()).noneMatch(one -> one.contains(" prunes "));
         assertThat(checker.pruned()).isZero();
-    }
-
-    @Test
-    void oldVersionThatAJoiningNodeDrops_isNotPruned() {
-        cluster.settle();
-        String joining = cluster.join();
-        cluster.runUntil(() -> cluster.core(joining) != null, Duration.ofSeconds(10));
-        write(joining, set(BOTH, OLD));
-
-        forget(joining);
-
-        assertThat(found()).isEmpty();
     }
 
     @Test

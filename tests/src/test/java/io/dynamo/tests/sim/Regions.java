@@ -62,7 +62,7 @@ final class Regions {
         Regions run = new Regions(seed);
         List<String> violations;
         try {
-            Simulation.Report report = new Simulation(run.plan, run.cluster).run(true, run::steps);
+            Simulation.Report report = new Simulation(run.plan, run.cluster).run(seed % 4 != 3, run::steps);
             violations = report.violations();
             run.story.append(report.timelines());
         } catch (AssertionError | RuntimeException e) {

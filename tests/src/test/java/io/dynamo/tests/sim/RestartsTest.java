@@ -18,6 +18,7 @@ import io.dynamo.tests.sim.Step.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,8 @@ class RestartsTest {
         assertThat(checker.pruned()).isGreaterThan(N * RESTARTS / (2 * FORGETTING));
         // The final checks of any simulation: nothing is lost, all disks agree, and tombstones are purged.
         Operation operation = new Operation(0, 0, Verb.PUT, Plan.SIBLINGS, KEY, 0);
-        new ConvergencePhase(cluster, checker, new Plan(1, PROFILE, List.of(operation), 1, 0)).run(List.of());
+        new ConvergencePhase(cluster, checker, new Plan(1, PROFILE, Set.of(), List.of(operation), 1, 0))
+                .run(List.of(), () -> {});
         assertThat(checker.judge()).isEmpty();
     }
 
@@ -96,7 +98,7 @@ class RestartsTest {
     private int mostEntries() {
         int most = 0;
         for (String id : cluster.ids()) {
-            VersionSet set = AntiEntropyChecker.onDisk(cluster, new Plan(1, PROFILE, List.of(), 1, 0), id, NAME);
+            VersionSet set = checker.disks.record(id, NAME);
             most = Math.max(most, set.context().entries());
         }
         return most;

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,10 +19,34 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Simulates clusters with faults and checks all invariants; CONTRIBUTING.md says how to run other seeds. */
 class SimSafetyTest {
 
+    private static final int DEEP_SEEDS = 30;
+    private static final int NIGHTLY_SEEDS = 500;
+
     @Test
     @Tag("sampled")
     void swarm_underFaults_keepsItsPromises() {
-        keepsItsPromises("swarm", 6, 16, 500);
+        List<Set<Feature>> runs = keepsItsPromises("swarm", 4, DEEP_SEEDS, NIGHTLY_SEEDS);
+        if (System.getProperty("test.tier", "fast").equals("nightly")) {
+            assertEveryPairOccurs(runs);
+        }
+    }
+
+    @Test
+    void nightlySeeds_drawEveryPairOfFeatures() {
+        assertEveryPairOccurs(LongStream.rangeClosed(DEEP_SEEDS + 1, NIGHTLY_SEEDS)
+                .mapToObj(Feature::draw)
+                .toList());
+    }
+
+    private static void assertEveryPairOccurs(List<Set<Feature>> runs) {
+        for (Feature feature : Feature.values()) {
+            assertThat(runs.stream()
+                            .filter(run -> run.contains(feature))
+                            .flatMap(Set::stream)
+                            .distinct())
+                    .as("the features that occur together with %s", feature)
+                    .contains(Feature.values());
+        }
     }
 
     @ParameterizedTest
@@ -34,8 +61,7 @@ class SimSafetyTest {
     @MethodSource("found")
     @Tag("deep")
     void regressionSeed_findsNoViolation(String profile, long seed, String what) {
-        // Without watchers, which would give these seeds other runs.
-        assertThat(Simulation.run(seed, Profiles.named(profile, seed)).violations())
+        assertThat(Simulation.run(seed, profile).violations())
                 .as("found once: %s", what)
                 .isEmpty();
     }
@@ -56,17 +82,18 @@ class SimSafetyTest {
         return Simulation.profiles().subList(1, Simulation.profiles().size());
     }
 
-    /** Each tier continues after the last seed of the previous tier. */
-    private static void keepsItsPromises(String profile, long fast, long deep, long nightly) {
-        switch (System.getProperty("test.tier", "fast")) {
+    /** Each tier continues after the last seed of the previous tier. Returns the features that took effect in each run. */
+    private static List<Set<Feature>> keepsItsPromises(String profile, long fast, long deep, long nightly) {
+        return switch (System.getProperty("test.tier", "fast")) {
             case "deep" -> keepsItsPromises(profile, fast + 1, deep);
             case "nightly" -> keepsItsPromises(profile, deep + 1, nightly);
             default -> keepsItsPromises(profile, 1, fast);
-        }
+        };
     }
 
-    private static void keepsItsPromises(String profile, long first, long last) {
-        SeedBlock.Summary summary = SeedBlock.run(profile, first, last, report -> {});
+    private static List<Set<Feature>> keepsItsPromises(String profile, long first, long last) {
+        List<Set<Feature>> runs = new ArrayList<>();
+        SeedBlock.Summary summary = SeedBlock.run(profile, first, last, report -> runs.add(report.features()));
         assertThat(summary.events()).isPositive();
         String story = summary.broken().isEmpty()
                 ? ""
@@ -74,5 +101,6 @@ class SimSafetyTest {
         assertThat(story)
                 .as("seeds %s of %d..%d broke a promise; the first of them", summary.broken(), first, last)
                 .isEmpty();
+        return runs;
     }
 }

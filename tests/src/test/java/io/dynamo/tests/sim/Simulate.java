@@ -1,8 +1,12 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.tests.check.Exemption;
 import java.io.PrintStream;
+import java.util.EnumMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +28,7 @@ final class Simulate {
     private long seeds;
     private long events;
     private int broken;
+    private final Map<Exemption, IntSummaryStatistics> exemptions = new EnumMap<>(Exemption.class);
 
     /** The seeds and the profile to run. */
     record Arguments(long first, long last, String profile) {}
@@ -85,6 +90,8 @@ final class Simulate {
     private int run() {
         SeedBlock.Summary summary = SeedBlock.run(arguments.profile(), arguments.first(), arguments.last(), this::done);
         progress();
+        exemptions.forEach((exemption, counts) ->
+                err.println(exemption + " applied " + counts.getSum() + " times in " + counts.getCount() + " runs"));
         for (long seed : summary.broken()
                 .subList(0, Math.min(STORIES_MAX, summary.broken().size()))) {
             out.println(story(seed));
@@ -105,6 +112,10 @@ final class Simulate {
     private void done(Simulation.Report report) {
         seeds++;
         events += report.events();
+        report.exemptions()
+                .forEach((exemption, count) -> exemptions
+                        .computeIfAbsent(exemption, first -> new IntSummaryStatistics())
+                        .accept(count));
         if (!report.violations().isEmpty()) {
             broken++;
             out.println("seed " + report.seed() + ": " + report.violations().get(0)

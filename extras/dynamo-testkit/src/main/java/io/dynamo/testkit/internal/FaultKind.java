@@ -47,7 +47,7 @@ public enum FaultKind {
     CLOCK_STROBE,
     /** A node crashes and restarts with an empty disk. */
     WIPE,
-    /** A node crashes and restarts with an old copy of its disk. */
+    /** Some or all nodes crash, and restart on old snapshots of their disks. */
     OLD_COPY,
     /** A process freezes for up to five seconds, as in a long garbage collection. */
     STALL,

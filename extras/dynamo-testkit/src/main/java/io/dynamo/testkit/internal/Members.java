@@ -173,11 +173,16 @@ public final class Members {
                 && (!hasBegun || core == null || isOwner(core.membership().state(), id, key));
     }
 
-    private static boolean isOwner(ClusterState state, String id, StoredKey key) {
+    private boolean isOwner(ClusterState state, String id, StoredKey key) {
         Member member = state.member(id);
         return member != null
                 && member.standing() != Standing.REMOVED
-                && state.ownedBy(id, placement -> n(placement, key.store(), CONFIGURED.n()))
+                && state.ownedBy(
+                                id,
+                                placement -> n(
+                                        placement,
+                                        key.store(),
+                                        cluster.profile.shape().n()))
                         .get(key.partition());
     }
 

@@ -92,10 +92,8 @@ public final class SimulatedSettings {
                         64 << 10),
                 new NodeSettings.Requests(
                         idTtl(profile.bounds()),
-                        purgeEvery.isEmpty() ? Duration.ofHours(1) : PURGING_AGE,
-                        purgeEvery.isEmpty()
-                                ? Duration.ofMinutes(1)
-                                : profile.clocks().skewMax().multipliedBy(2).plusSeconds(1),
+                        purgeEvery.isEmpty() ? Duration.ofMinutes(1) : PURGING_AGE,
+                        clockSkewMax(profile),
                         Duration.ofMillis(2),
                         Duration.ofMillis(500),
                         shape.repairSample(),
@@ -112,6 +110,15 @@ public final class SimulatedSettings {
                 store(profile, StoreMode.UNDECIDED),
                 stores(profile),
                 acceptsSnapshot);
+    }
+
+    /** Returns {@code clock.skew-max}. Where it matters, it just covers the clocks' errors and five minutes of their drift. */
+    public static Duration clockSkewMax(SimulationProfile profile) {
+        boolean matters = !profile.bounds().purgeEvery().isZero()
+                || profile.faults().kinds().contains(FaultKind.CLOCK_JUMP);
+        Duration error =
+                profile.clocks().skewMax().plusNanos(300_000L * profile.clocks().driftPpmMax());
+        return matters ? error.multipliedBy(2).plusSeconds(1) : Duration.ofMinutes(1);
     }
 
     public static Duration idTtl(SimulationProfile.Bounds bounds) {

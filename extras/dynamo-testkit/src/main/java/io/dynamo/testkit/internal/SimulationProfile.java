@@ -156,15 +156,6 @@ public record SimulationProfile(
             FaultRanges.checkShare("workload.deletes", deletes);
             FaultRanges.checkShare("workload.expiring", expiring);
         }
-
-        /**
-         * Returns a copy in which some values have a time to live.
-         *
-         * @param share the share of puts
-         */
-        public Workload expiring(double share) {
-            return new Workload(clients, operations, keys, lastWriteWins, share, deletes);
-        }
     }
 
     /**

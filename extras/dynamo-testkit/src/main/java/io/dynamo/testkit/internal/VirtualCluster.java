@@ -47,7 +47,7 @@ public final class VirtualCluster {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
-    private final SimulationProfile profile;
+    final SimulationProfile profile;
     private final @Nullable DynamoConfig config;
     private final VirtualScheduler scheduler;
     private final VirtualNetwork network;

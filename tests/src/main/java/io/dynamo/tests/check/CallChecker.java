@@ -1,0 +1,253 @@
+package io.dynamo.tests.check;
+
+import io.dynamo.tests.check.CallEvent.Consistency;
+import io.dynamo.tests.check.CallEvent.Content;
+import io.dynamo.tests.check.WriteEvent.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Checks the calls on one record, counter or plain value against the promises of the user documentation:
+ *
+ * <ul>
+ *   <li>I1, I6: an acknowledged write is found, until a delete or put removes it or the whole key expires.
+ *   <li>I2, I8: nothing is found that was not written, or was refused.
+ *   <li>I3: each add counts once, and a put leaves an unchanged sum alone.
+ *   <li>I5: a delete or put removes the earlier writes for good, and so does expiry.
+ *   <li>BACK: a watch never goes back.
+ * </ul>
+ *
+ * <p>What a call owes follows from its time and its options, never from what its own read happened to see.
+ */
+public final class CallChecker {
+
+    /** The balance of every record. */
+    public static final long BALANCE = 100;
+
+    private static final long FIRST_ADD = 2;
+
+    private final String key;
+    private final Evidence evidence;
+    private final Exemptions exemptions;
+    private final List<CallEvent> calls = new ArrayList<>();
+    private final List<CallEvent> notifications = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+
+    /** Reports what clocks and faults did to the key. */
+    public interface Evidence {
+
+        /** Returns whether the key had expired by a time, while it had one of these marks. */
+        boolean hadExpired(long marks, long nanos);
+
+        /** Returns whether two coordinators executed the put of a plain value. */
+        boolean wasExecutedTwice(long mark);
+
+        /** Returns the faults that have destroyed data since a time. */
+        List<DataLoss> lossesSince(long nanos);
+    }
+
+    /**
+     * A fault that destroyed data.
+     *
+     * @param left the marks of all disks together, just after the fault
+     * @param isBeyondW whether W or more nodes have lost data
+     * @param isAcceptedSnapshot whether the operator has let an old snapshot merge
+     */
+    public record DataLoss(long nanos, long left, boolean isBeyondW, boolean isAcceptedSnapshot) {}
+
+    public CallChecker(String key, Evidence evidence, Exemptions exemptions) {
+        this.key = key;
+        this.evidence = evidence;
+        this.exemptions = exemptions;
+    }
+
+    /** Adds a call that begins, and returns it. */
+    public CallEvent add(CallEvent call) {
+        calls.add(call);
+        return call;
+    }
+
+    /** Adds what the watch of the key passed to its listener. */
+    public void notified(Content content, long nowNanos) {
+        // Its read may have begun at any time.
+        notifications.add(add(new CallEvent("watch", Consistency.SLOPPY, 0, 0)
+                .returned(content)
+                .ended(Outcome.OK, nowNanos)));
+    }
+
+    /** Returns the violations of a complete history, each beginning with the invariant and the key. */
+    public List<String> check() {
+        for (CallEvent read : calls) {
+            if (read.result != null) {
+                checkSums(read, read.result);
+                checkMarks(read);
+            }
+        }
+        checkWatch();
+        return violations;
+    }
+
+    private void checkMarks(CallEvent read) {
+        long unwritten = read.shown();
+        for (CallEvent write : calls) {
+            for (long mark : each(write.adds)) {
+                if ((read.shown() & mark) == 0) {
+                    checkMissing(read, write, mark);
+                } else if (write.outcome == Outcome.NOT_APPLIED) {
+                    violated("I8", read, "shows the refused", mark);
+                } else {
+                    checkNotRemoved(read, write, mark);
+                }
+            }
+            unwritten &= ~write.adds;
+        }
+        if (unwritten != 0) {
+            violated("I2", read, "shows the unwritten", unwritten);
+        }
+    }
+
+    private void checkMissing(CallEvent read, CallEvent write, long mark) {
+        if (mayBeRemoved(read, write, mark)) {
+            return;
+        }
+        if (calls.stream().anyMatch(update -> (read.shown() & update.adds) != 0 && (update.shown() & mark) != 0)) {
+            violated("I1", read, "shows an update, but lacks a part of its result:", mark);
+        } else if (write.isAcknowledgedBefore(read)
+                && !evidence.hadExpired(mark, read.endedNanos)
+                && !mayMiss(read, write, mark)
+                && !isExempt(
+                        Exemption.ALL_COPIES_DESTROYED,
+                        write,
+                        read,
+                        loss -> loss.isBeyondW && (loss.left & mark) == 0)) {
+            violated(read.consistency == Consistency.CONVERGED ? "I1" : "I6", read, "lacks the acknowledged", mark);
+        }
+    }
+
+    private boolean mayBeRemoved(CallEvent read, CallEvent write, long mark) {
+        return calls.stream()
+                .anyMatch(removal -> (removal.removes & mark) != 0
+                        && removal.outcome != Outcome.NOT_APPLIED
+                        && removal.endedNanos >= write.beganNanos
+                        && removal.beganNanos <= read.endedNanos);
+    }
+
+    private boolean mayMiss(CallEvent read, CallEvent write, long mark) {
+        return exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, !read.mustSee(write, mark))
+                || read.consistency != Consistency.CONVERGED && isReadAfterDataLoss(write, read);
+    }
+
+    private void checkNotRemoved(CallEvent read, CallEvent write, long mark) {
+        for (CallEvent removal : calls) {
+            if ((removal.removes & mark) != 0
+                    && write.isAcknowledgedBefore(removal)
+                    && removal.isAcknowledgedBefore(read)
+                    && !mayMiss(read, removal, 0)
+                    && !exemptions.applies(Exemption.UNSEEN_BY_DELETE, !removal.mustSee(write, mark))
+                    && !isReadAfterDataLoss(write, removal)
+                    && !isExempt(
+                            Exemption.ALL_COPIES_DESTROYED,
+                            removal,
+                            read,
+                            loss -> loss.isBeyondW && (loss.left & mark) != 0)
+                    && !isExempt(
+                            Exemption.ACCEPTED_SNAPSHOT,
+                            removal,
+                            read,
+                            loss -> loss.isAcceptedSnapshot && (loss.left & mark) != 0)
+                    && !mayReturn(read, write, mark)) {
+                violated("I5", read, "follows " + removal + ", but shows", mark);
+            }
+        }
+    }
+
+    /** A removal is lost with the sibling that carries it, if that expires before a concurrent update arrives. */
+    private boolean mayReturn(CallEvent read, CallEvent write, long mark) {
+        return exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
+                || exemptions.applies(
+                        Exemption.EXTENSION_ARRIVED_LATE,
+                        calls.stream()
+                                .anyMatch(later -> later.endedNanos >= write.beganNanos
+                                        && evidence.hadExpired(later.adds, read.endedNanos)));
+    }
+
+    private boolean isReadAfterDataLoss(CallEvent write, CallEvent read) {
+        return isExempt(Exemption.READ_AFTER_DATA_LOSS, write, read, loss -> true);
+    }
+
+    private boolean isExempt(Exemption exemption, CallEvent write, CallEvent read, Predicate<DataLoss> cause) {
+        return exemptions.applies(
+                exemption,
+                evidence.lossesSince(write.beganNanos).stream()
+                        .anyMatch(loss -> loss.nanos <= read.endedNanos && cause.test(loss)));
+    }
+
+    private void checkSums(CallEvent read, Content content) {
+        if ((content.sum() & CallEvent.ADDS) != 0) {
+            violated("I3", read, "has counted or deducted twice", content.sum() & CallEvent.ADDS);
+        }
+        for (CallEvent first : calls) {
+            boolean hasSetBalance = (first.adds & content.marks() & FIRST_ADD) != 0
+                    && first.result != null
+                    && first.result.balance() == BALANCE;
+            if (hasSetBalance
+                    && content.balance() != BALANCE
+                    && calls.stream().noneMatch(put -> mayChangeBalance(put, first, read))) {
+                violations.add("I3 " + key + ": " + read + " shows a balance of " + content.balance()
+                        + ", but every put wrote " + BALANCE);
+            }
+        }
+    }
+
+    /** A put that finds no record creates one, and the sums of two concurrent creations add up. */
+    private boolean mayChangeBalance(CallEvent put, CallEvent first, CallEvent read) {
+        return put.adds != 0
+                && put.removes != 0
+                && put.outcome != Outcome.NOT_APPLIED
+                && put.beganNanos <= read.endedNanos
+                && (!first.isAcknowledgedBefore(put)
+                        || mayBeRemoved(put, first, FIRST_ADD)
+                        || evidence.hadExpired(FIRST_ADD, put.endedNanos)
+                        || mayMiss(put, first, FIRST_ADD));
+    }
+
+    private void checkWatch() {
+        long previous = 0;
+        long seen = 0;
+        for (CallEvent read : notifications) {
+            for (CallEvent write : calls) {
+                for (long mark : each(write.adds & seen & (previous ^ read.shown()))) {
+                    boolean isGone = (previous & mark) != 0;
+                    boolean isExplained = isGone
+                            ? mayBeRemoved(read, write, mark) || evidence.hadExpired(mark, read.endedNanos)
+                            : mayReturn(read, write, mark);
+                    if (!isExplained && !isReadAfterDataLoss(write, read)) {
+                        violated("BACK", read, isGone ? "no longer shows" : "shows again", mark);
+                    }
+                }
+            }
+            previous = read.shown();
+            seen |= previous;
+        }
+    }
+
+    private static long[] each(long marks) {
+        return LongStream.iterate(marks, rest -> rest != 0, rest -> rest & (rest - 1))
+                .map(Long::lowestOneBit)
+                .toArray();
+    }
+
+    private void violated(String invariant, CallEvent read, String what, long marks) {
+        violations.add(invariant + " " + key + ": " + read + " " + what + " " + CallEvent.describe(marks));
+    }
+
+    /** Returns the calls as text, one per line. */
+    public String timeline() {
+        return calls.stream()
+                .map(call -> "  " + call + (call.result == null ? "" : ": " + CallEvent.describe(call.shown())) + "\n")
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,36 @@
+package io.dynamo.tests.check;
+
+/**
+ * Lists every reason for which a checker accepts a result that would otherwise be a violation. The table "Exemptions" in
+ * docs/reliability.md quotes, for each of them, the sentence of the user documentation that allows it.
+ */
+public enum Exemption {
+    /** A write is lost, after faults destroyed data on W nodes and left no copy of it on any disk or snapshot. */
+    ALL_COPIES_DESTROYED,
+    /** A read misses a write, and their quorums of owners need not overlap. */
+    QUORUMS_DO_NOT_OVERLAP,
+    /** A read or a watch misses a write, and replicas have lost data since that write began. */
+    READ_AFTER_DATA_LOSS,
+    /** A write survives a later delete or put by key. An owner lacked it, and their quorums need not overlap. */
+    UNSEEN_BY_DELETE,
+    /** A deleted or overwritten value returns from a snapshot that the operator has accepted. */
+    ACCEPTED_SNAPSHOT,
+    /** A sibling expires, because a replica lacked the sibling that extends its lifetime. */
+    EXTENSION_ARRIVED_LATE,
+    /** An expired value returns beside a write whose context is from before the expiry, or whose coordinator never had the value. */
+    EXPIRED_VALUE_UNSEEN,
+    /** A key expires early or late, while a node cannot tell the right clocks from the wrong ones. */
+    NO_MAJORITY_OF_CLOCKS,
+    /** An earlier write wins in an {@code lww} store, and the clocks differed by more than the time between the two. */
+    CLOCKS_CHOOSE_THE_WINNER,
+    /** An overwritten value appears as a sibling, and two coordinators had executed its write. */
+    EXECUTED_TWICE,
+    /** A read is older than its session, and reports that the session has expired. */
+    SESSION_EXPIRED,
+    /** The removal of a sum takes an old add that its read has missed, while the document is being compacted. */
+    REMOVAL_BESIDE_COMPACTION,
+    /** A key has more siblings than its limit, because several coordinators each applied the limit. */
+    SIBLINGS_MERGED_BEYOND_LIMIT,
+    /** A node whose storage has failed refuses a write, because no other coordinator reaches W nodes. */
+    NO_COORDINATOR_WITH_STORAGE
+}

@@ -1,0 +1,340 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Codec;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
+import io.dynamo.api.Reconciler;
+import io.dynamo.json.AsyncCounters;
+import io.dynamo.json.AsyncRecords;
+import io.dynamo.json.Counters;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
+import io.dynamo.testkit.internal.SeededRandom;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.CallChecker;
+import io.dynamo.tests.check.CallEvent;
+import io.dynamo.tests.check.CallEvent.Consistency;
+import io.dynamo.tests.check.CallEvent.Content;
+import io.dynamo.tests.check.WriteEvent.Outcome;
+import io.dynamo.tests.sim.Step.Call;
+import io.dynamo.tests.sim.Step.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Uses records, counters and plain values as an application does: by key, without contexts, and through any node. */
+final class Application {
+
+    static final String RECORDS = "orders";
+    static final String COUNTERS = "counters";
+    static final String VALUES = "values";
+
+    private static final int TRIES_MAX = 3;
+    private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final Plan plan;
+    private final Map<String, ApplicationKey> keys = new TreeMap<>();
+    private int waiting;
+
+    record Order(Set<Integer> items, @Sum long count, @Sum long balance) {
+
+        static final Order EMPTY = new Order(Collections.emptySet(), 0, 0);
+
+        Order with(int number) {
+            Set<Integer> more = new TreeSet<>(items);
+            more.add(number);
+            return new Order(more, count + amount(number), number == 0 ? CallChecker.BALANCE : balance);
+        }
+
+        Content content() {
+            return Content.of(items.stream(), count, balance);
+        }
+    }
+
+    /** The class of the previous release. Its puts must preserve the field that it does not have. */
+    record OlderOrder(Set<Integer> items, @Sum long balance) {}
+
+    Application(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.plan = plan;
+        plan.applicationKeys().forEach(name -> keys.put(name, new ApplicationKey(cluster, checker, name)));
+    }
+
+    private static long amount(int number) {
+        return 1L << 2 * number;
+    }
+
+    /** Watches some records and counters. The others are left alone, since the reads of a watch repair replicas. */
+    void startWatches() {
+        keys.forEach((name, key) -> {
+            SeededRandom random = new SeededRandom(plan.seed(), "watched/" + name);
+            if (!name.startsWith(VALUES) && random.happens(0.25)) {
+                key.watch(random.happens(0.3));
+            }
+        });
+    }
+
+    void start() {
+        for (Call call : plan.steps(Call.class)) {
+            waiting++;
+            cluster.after(Duration.ofNanos(call.atNanos()), () -> {
+                waiting--;
+                SeededRandom random = cluster.scheduler().random("call/" + call.number());
+                List<DynamoNode> open = WatchChecker.open(cluster);
+                if (!open.isEmpty()) {
+                    Consistency usual = needsOwner(call) ? Consistency.ONE_OWNER : Consistency.SLOPPY;
+                    new Invocation(
+                                    call,
+                                    open.get(random.below(open.size())),
+                                    random.happens(0.3) ? Consistency.MAJORITY : usual)
+                            .attempt(1);
+                }
+            });
+        }
+    }
+
+    private static boolean needsOwner(Call call) {
+        return switch (call.method()) {
+            case DELETE, UPDATE_IF_PRESENT, SCAN -> true;
+            case PUT -> call.store().equals(RECORDS);
+            default -> false;
+        };
+    }
+
+    boolean hasBegunAllCalls() {
+        return waiting == 0;
+    }
+
+    /** Reads every key from all its owners, once the replicas have converged. */
+    void readAll() {
+        List<DynamoNode> open = WatchChecker.open(cluster);
+        if (open.isEmpty()) {
+            checker.violated("HEAL no node is open after the faults");
+            return;
+        }
+        keys.forEach((name, key) -> {
+            Call get = new Call(0, Method.GET, Disks.storeOf(name), List.of(Disks.keyOf(name)), 0, 0);
+            Invocation read = new Invocation(get, open.get(0), Consistency.CONVERGED);
+            read.attempt(1);
+            if (cluster.runUntil(() -> read.content != null, READ_LIMIT)) {
+                key.awaitWatch(Objects.requireNonNull(read.content));
+            } else {
+                checker.violated("HEAL " + name + ": cannot be read after the faults");
+            }
+        });
+    }
+
+    List<String> judge() {
+        return keys.values().stream().flatMap(key -> key.calls.check().stream()).toList();
+    }
+
+    String timeline(String name) {
+        return keys.containsKey(name) ? keys.get(name).calls.timeline() : "";
+    }
+
+    /** The part of a call that concerns one key. {@code number} counts the writes of that key. */
+    private record Part(String name, ApplicationKey key, int number, CallEvent event) {}
+
+    /** One call with all its attempts. */
+    private final class Invocation {
+        private final Call call;
+        private final DynamoNode node;
+        private final List<Option> options = new ArrayList<>();
+        private final List<Part> parts = new ArrayList<>();
+        private final TrueTime.Interval began = checker.time.now();
+        private Map<String, DynamoException> failures = Collections.emptyMap();
+        private @Nullable Content content;
+
+        Invocation(Call call, DynamoNode node, Consistency consistency) {
+            this.call = call;
+            this.node = node;
+            for (String name : call.keys()) {
+                ApplicationKey key = Objects.requireNonNull(keys.get(call.store() + "/" + name));
+                int number = call.method().storesValue() ? key.nextNumber() : -1;
+                String description = call.action() + (number < 0 ? "" : " #" + number) + " on " + node.id();
+                CallEvent event = new CallEvent(description, consistency, began.nanos(), key.onAllOwners());
+                parts.add(new Part(name, key, number, key.calls.add(event.writes(adds(number), removes()))));
+            }
+            int n = plan.profile().shape().n();
+            if (consistency == Consistency.CONVERGED) {
+                options.addAll(List.of(Option.r(n), Option.pr(n)));
+            } else if (consistency == Consistency.MAJORITY) {
+                options.addAll(List.of(Option.r(n / 2 + 1), Option.pr(n / 2 + 1)));
+                if (call.method().storesValue() || call.method() == Method.DELETE) {
+                    options.addAll(List.of(
+                            Option.w(Math.max(n / 2 + 1, plan.profile().shape().w())), Option.pw(n / 2 + 1)));
+                }
+            }
+            if (call.lifetimeMillis() > 0) {
+                options.add(Option.expiresAfter(Duration.ofMillis(call.lifetimeMillis())));
+            }
+        }
+
+        private long adds(int number) {
+            long item = amount(number);
+            return switch (call.method()) {
+                case PUT, PUT_ALL -> item;
+                case UPDATE, UPDATE_IF_PRESENT -> (call.store().equals(RECORDS) ? item : 0) | item << 1;
+                default -> 0;
+            };
+        }
+
+        private long removes() {
+            return switch (call.method()) {
+                case PUT, PUT_ALL -> CallEvent.ITEMS;
+                case DELETE -> CallEvent.ITEMS | CallEvent.ADDS;
+                default -> 0;
+            };
+        }
+
+        void attempt(int tries) {
+            Option[] all = options.toArray(Option[]::new);
+            CompletionStage<?> stage = switch (call.store()) {
+                case RECORDS -> onRecords(parts.get(0), all);
+                case COUNTERS -> onCounters(parts.get(0), all);
+                default -> onValues(parts.get(0), all);
+            };
+            // In an event of its own, so that the future cannot swallow an exception.
+            var unused = stage.whenComplete((result, thrown) -> cluster.after(Duration.ZERO, () -> {
+                Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+                if (failure instanceof DynamoException known
+                        && known.outcome() == io.dynamo.api.Outcome.UNKNOWN
+                        && known.writeId().isPresent()
+                        && tries < TRIES_MAX
+                        && node.equals(cluster.node(node.id()))) {
+                    options.add(Option.retryOf(known.writeId().get()));
+                    attempt(tries + 1);
+                } else {
+                    parts.forEach(part -> ended(part, failure != null ? failure : failures.get(part.name)));
+                }
+            }));
+        }
+
+        private CompletionStage<?> onRecords(Part only, Option... all) {
+            AsyncRecords<Order> orders =
+                    Records.open(node, RECORDS, Order.EMPTY).async();
+            return switch (call.method()) {
+                case GET ->
+                    orders.get(only.name, all)
+                            .thenAccept(order ->
+                                    returned(only, order.orElse(Order.EMPTY).content()));
+                case UPDATE ->
+                    orders.update(only.name, old -> old.with(only.number), all)
+                            .thenAccept(order -> returned(only, order.content()));
+                case UPDATE_IF_PRESENT ->
+                    orders.updateIfPresent(only.name, old -> old.with(only.number), all)
+                            .thenAccept(order -> {
+                                only.event.writes(order.isPresent() ? adds(only.number) : 0, 0);
+                                returned(only, order.orElse(Order.EMPTY).content());
+                            });
+                case PUT ->
+                    Records.open(node, RECORDS, new OlderOrder(Collections.emptySet(), 0))
+                            .async()
+                            .put(
+                                    only.name,
+                                    new OlderOrder(Collections.singleton(only.number), CallChecker.BALANCE),
+                                    all);
+                case DELETE -> orders.delete(only.name, all);
+                case GET_ALL ->
+                    orders.getAll(call.keys(), all)
+                            .thenAccept(found -> returnedAll(found.entrySet().stream(), Order::content));
+                case SCAN ->
+                    orders.scan("", parts.size(), all).thenAccept(found -> returnedAll(found.stream(), Order::content));
+                default -> throw new IllegalArgumentException(call.describe());
+            };
+        }
+
+        private CompletionStage<?> onCounters(Part only, Option... all) {
+            AsyncCounters counters = Counters.open(node, COUNTERS).async();
+            Consumer<Long> total = sum -> returned(only, new Content(0, sum, 0));
+            return switch (call.method()) {
+                case GET -> counters.get(only.name, all).thenAccept(total);
+                case UPDATE -> counters.add(only.name, amount(only.number), all).thenAccept(total);
+                case DELETE -> counters.delete(only.name, all);
+                default -> throw new IllegalArgumentException(call.describe());
+            };
+        }
+
+        private CompletionStage<?> onValues(Part only, Option... all) {
+            AsyncStore<String> values =
+                    node.store(VALUES, Codec.utf8(), Reconciler.siblings()).async();
+            Function<ReadResult<String>, Content> siblings =
+                    read -> Content.of(read.siblings().stream().map(Integer::valueOf), 0, 0);
+            return switch (call.method()) {
+                case GET -> values.get(only.name, all).thenAccept(read -> returned(only, siblings.apply(read)));
+                case PUT -> values.put(only.name, "" + only.number, all);
+                case DELETE -> values.delete(only.name, all);
+                case PUT_ALL ->
+                    values.putAll(parts.stream().map(part -> Map.entry(part.name, "" + part.number)), all)
+                            .thenAccept(result -> failures = result.failures());
+                case GET_ALL ->
+                    values.getAll(call.keys(), all).thenAccept(result -> {
+                        failures = result.failures();
+                        returnedAll(result.reads().entrySet().stream(), siblings);
+                    });
+                case SCAN ->
+                    values.scan("", parts.size(), all)
+                            .thenAccept(found -> returnedAll(
+                                    found.stream().map(entry -> Map.entry(entry.key(), entry.read())), siblings));
+                default -> throw new IllegalArgumentException(call.describe());
+            };
+        }
+
+        private <V> void returnedAll(Stream<Map.Entry<String, V>> entries, Function<V, Content> convert) {
+            Map<String, Content> found = new TreeMap<>();
+            entries.forEach(entry -> found.put(entry.getKey(), convert.apply(entry.getValue())));
+            parts.stream()
+                    .filter(part -> !failures.containsKey(part.name))
+                    .forEach(part -> returned(part, found.getOrDefault(part.name, Content.NONE)));
+        }
+
+        private void returned(Part part, Content found) {
+            content = found;
+            part.event.returned(found);
+            part.key.judgeLive(found.marks() & ~adds(part.number), began);
+        }
+
+        private void ended(Part part, @Nullable Throwable failure) {
+            Outcome outcome = failure == null ? Outcome.OK : SimulatedClient.outcomeOf(failure);
+            part.key.observe();
+            part.event.ended(outcome, cluster.scheduler().nowNanos());
+            cluster.network().trace().noted(part.event + " " + content);
+            if (failure == null) {
+                succeeded(part);
+            } else if (!(failure instanceof DynamoException)) {
+                checker.violated("THREW " + call.store() + "/" + part.name + ": " + part.event + ": " + failure);
+            }
+        }
+
+        private void succeeded(Part part) {
+            call.method().feature().ifPresent(checker::occurred);
+            if (call.method() == Method.UPDATE) {
+                checker.occurred(call.store().equals(RECORDS) ? Feature.RECORDS : Feature.COUNTERS);
+            }
+            if (call.lifetimeMillis() > 0) {
+                checker.occurred(Feature.EXPIRY);
+                part.key.judgeLifetime(adds(part.number), call.lifetimeMillis(), began);
+            } else if (call.method().storesValue() && content != null) {
+                part.key.judgeKeptExpiry(adds(part.number), content.marks());
+            }
+        }
+    }
+}

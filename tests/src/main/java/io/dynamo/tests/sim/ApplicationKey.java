@@ -1,0 +1,145 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.document.Document;
+import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.testkit.internal.VirtualCluster;
+import io.dynamo.tests.check.CallChecker;
+import io.dynamo.tests.check.CallChecker.DataLoss;
+import io.dynamo.tests.check.CallEvent.Content;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the checker and the watch of one key of the {@link Application}, and finds its marks in the stored versions. */
+final class ApplicationKey implements CallChecker.Evidence {
+
+    final CallChecker calls;
+
+    private final VirtualCluster cluster;
+    private final InvariantChecker checker;
+    private final String name;
+    private final boolean isPlain;
+    private final Map<Dot, Long> marks = new TreeMap<>();
+    private @Nullable Watcher<Document> watcher;
+    private Content watched = Content.NONE;
+    private int writes;
+
+    ApplicationKey(VirtualCluster cluster, InvariantChecker checker, String name) {
+        this.cluster = cluster;
+        this.checker = checker;
+        this.name = name;
+        this.isPlain = name.startsWith(Application.VALUES);
+        this.calls = new CallChecker(name, this, checker.history.exemptions);
+    }
+
+    int nextNumber() {
+        return writes++;
+    }
+
+    void watch(boolean losesWakeUps) {
+        watcher = new Watcher<>(
+                cluster.scheduler(), "watcher of " + name, losesWakeUps, () -> WatchChecker.open(cluster));
+        watcher.start(Disks.storeOf(name), Document.CODEC, Document.RECONCILER, Disks.keyOf(name), read -> {
+            observe();
+            watched = content(read.value().orElse(Document.EMPTY));
+            calls.notified(watched, cluster.scheduler().nowNanos());
+        });
+    }
+
+    void awaitWatch(Content expected) {
+        Watcher<Document> running = watcher;
+        if (running != null
+                && !cluster.runUntil(() -> watched.equals(expected) && running.isHealthy(), checker.watchLimit())) {
+            checker.violated(
+                    "WATCH " + name + ": " + running + " ends with " + watched + ", but a read shows " + expected);
+        }
+    }
+
+    void observe() {
+        checker.expiry.observe(name);
+    }
+
+    void judgeLive(long found, TrueTime.Interval began) {
+        observe();
+        checker.expiry.judgeLive(name, versionsWith(found).toList(), began);
+    }
+
+    void judgeLifetime(long added, long lifetimeMillis, TrueTime.Interval began) {
+        checker.expiry.judgeLifetime(name, versionsWith(added).limit(1).toList(), lifetimeMillis, began);
+    }
+
+    /** Checks that an update without a lifetime does not expire before any sibling that it has merged. */
+    void judgeKeptExpiry(long added, long result) {
+        versionsWith(added)
+                .findFirst()
+                .filter(update -> update.expiresAtMillis() != 0)
+                .ifPresent(update -> versionsWith(result)
+                        .filter(sibling -> (marks(sibling) & ~result) == 0
+                                && checker.ledger.successorsOf(sibling).indexOf(update) == 0)
+                        .filter(sibling -> !sibling.isExpiredAt(update.expiresAtMillis())
+                                && checker.ledger.dotsOf(sibling.writeId()).size() == 1)
+                        .forEach(sibling -> checker.violated("I1 " + name + ": the update " + update
+                                + " has shortened the lifetime of " + sibling)));
+    }
+
+    long onAllOwners() {
+        return checker.disks.owners(name).stream()
+                .mapToLong(id -> marks(checker.disks.record(id, name)))
+                .reduce(-1, (a, b) -> a & b);
+    }
+
+    @Override
+    public boolean hadExpired(long some, long nanos) {
+        return versionsWith(some).anyMatch(version -> checker.expiry.hadExpired(version, nanos));
+    }
+
+    @Override
+    public boolean wasExecutedTwice(long mark) {
+        return isPlain && versionsWith(mark).count() > 1;
+    }
+
+    @Override
+    public List<DataLoss> lossesSince(long nanos) {
+        boolean isBeyondW = checker.history.destroyedSince(nanos)
+                >= checker.profile().shape().w();
+        return checker.disks
+                .lossesSince(nanos)
+                .map(loss -> new DataLoss(loss.nanos(), marks(loss.left(name)), isBeyondW, loss.isAcceptedSnapshot()))
+                .toList();
+    }
+
+    private Stream<Version> versionsWith(long some) {
+        return checker.ledger.versions(name).stream().filter(version -> (marks(version) & some) != 0);
+    }
+
+    private long marks(VersionSet set) {
+        return set.versions().stream().mapToLong(this::marks).reduce(0, (a, b) -> a | b);
+    }
+
+    private long marks(Version version) {
+        return version.isTombstone()
+                ? 0
+                : marks.computeIfAbsent(
+                        version.dot(),
+                        dot -> content(Objects.requireNonNull(version.value())).marks());
+    }
+
+    private Content content(byte[] value) {
+        return isPlain
+                ? Content.of(Stream.of(Integer.valueOf(Codec.utf8().decode(value))), 0, 0)
+                : content(Document.CODEC.decode(value));
+    }
+
+    private static Content content(Document document) {
+        return Content.of(
+                document.children("/items").stream().map(Integer::valueOf),
+                document.sum("/count"),
+                document.sum("/balance"));
+    }
+}

@@ -1,0 +1,122 @@
+package io.dynamo.tests.sim;
+
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Version;
+import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.testkit.internal.SimulatedSettings;
+import io.dynamo.testkit.internal.SimulationProfile;
+import io.dynamo.testkit.internal.VirtualCluster;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the copies of a key from all disks, and remembers which of them were left after each loss of data. */
+final class Disks {
+
+    private final VirtualCluster cluster;
+    private final SimulationProfile.Shape shape;
+    private final Map<String, StoredKey> keys = new TreeMap<>();
+    private final List<Loss> losses = new ArrayList<>();
+    private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
+
+    /** The merged copies of each key, just after a fault has destroyed data. */
+    record Loss(long nanos, Map<String, VersionSet> left, boolean isAcceptedSnapshot) {
+
+        VersionSet left(String key) {
+            return left.getOrDefault(key, VersionSet.EMPTY);
+        }
+    }
+
+    Disks(VirtualCluster cluster, SimulationProfile.Shape shape) {
+        this.cluster = cluster;
+        this.shape = shape;
+    }
+
+    static String storeOf(String name) {
+        return name.substring(0, name.indexOf('/'));
+    }
+
+    static String keyOf(String name) {
+        return name.substring(name.indexOf('/') + 1);
+    }
+
+    /** Parses {@code store/key}. */
+    StoredKey key(String name) {
+        return keys.computeIfAbsent(
+                name,
+                same -> StoredKey.of(
+                        storeOf(name),
+                        keyOf(name).getBytes(StandardCharsets.UTF_8),
+                        SimulatedSettings.partitions(shape)));
+    }
+
+    List<String> owners(String name) {
+        return cluster.members().owners(storeOf(name), keyOf(name), shape.n());
+    }
+
+    VersionSet record(String id, String name) {
+        return decode(
+                KeySpace.RECORDS,
+                cluster.machine(id).disk.shown(KeySpace.RECORDS, key(name).bytes()));
+    }
+
+    /** Returns the records and hints of a key, on all members. */
+    List<VersionSet> copies(String name) {
+        List<VersionSet> copies = new ArrayList<>();
+        for (String id : cluster.ids()) {
+            copies.add(record(id, name));
+            copies.add(decode(
+                    KeySpace.HINTS,
+                    cluster.machine(id).disk.shown(KeySpace.HINTS, key(name).bytes())));
+        }
+        copies.removeIf(VersionSet::isEmpty);
+        return copies;
+    }
+
+    static VersionSet decode(KeySpace space, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            return VersionSet.EMPTY;
+        }
+        return space == KeySpace.RECORDS
+                ? DotLedger.setIn(bytes)
+                : HintChecker.parse(bytes).set();
+    }
+
+    /** Records what a fault has left. {@code acceptedSnapshots} names the nodes whose old data will be merged. */
+    void lostData(List<String> acceptedSnapshots) {
+        Map<String, VersionSet> left = new TreeMap<>();
+        for (String id : cluster.ids()) {
+            for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.HINTS)) {
+                for (Map.Entry<byte[], byte[]> entry : cluster.machine(id).disk.scan(space, new byte[0], null)) {
+                    StoredKey key = StoredKey.parse(entry.getKey());
+                    VersionSet set = decode(space, entry.getValue());
+                    if (space == KeySpace.HINTS
+                            || acceptedSnapshots.contains(id)
+                            || cluster.members().isOwner(id, key)) {
+                        left.merge(key.toString(), set, VersionSet::merge);
+                    }
+                    if (acceptedSnapshots.contains(id)) {
+                        set.versions().forEach(version -> onAcceptedSnapshots.add(version.dot()));
+                    }
+                }
+            }
+        }
+        losses.add(new Loss(cluster.scheduler().nowNanos(), left, !acceptedSnapshots.isEmpty()));
+    }
+
+    Stream<Loss> lossesSince(long nanos) {
+        return losses.stream().filter(loss -> loss.nanos() >= nanos);
+    }
+
+    boolean isOnAcceptedSnapshot(Version version) {
+        return onAcceptedSnapshots.contains(version.dot());
+    }
+}

@@ -1,0 +1,130 @@
+package io.dynamo.tests.check;
+
+import static io.dynamo.tests.check.CallEvent.Consistency.CONVERGED;
+import static io.dynamo.tests.check.CallEvent.Consistency.MAJORITY;
+import static io.dynamo.tests.check.CallEvent.Consistency.ONE_OWNER;
+import static io.dynamo.tests.check.CallEvent.Consistency.SLOPPY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.tests.check.CallChecker.DataLoss;
+import io.dynamo.tests.check.CallEvent.Consistency;
+import io.dynamo.tests.check.CallEvent.Content;
+import io.dynamo.tests.check.WriteEvent.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the checker of an application's calls on hand-made histories. Each begins with one acknowledged add. */
+class CallCheckerTest implements CallChecker.Evidence {
+
+    private static final long ADD = 2;
+    private static final Content ADDED = new Content(0, 1, CallChecker.BALANCE);
+
+    private final Exemptions exemptions = new Exemptions();
+    private final CallChecker checker = new CallChecker("k", this, exemptions);
+    private final List<DataLoss> losses = new ArrayList<>();
+    private long expired;
+    private long nowNanos;
+
+    @BeforeEach
+    void add() {
+        call(MAJORITY, 0).writes(ADD, 0).returned(ADDED);
+    }
+
+    @Test
+    void writeMissingFromAReadThatMustSeeIt_isFound() {
+        call(SLOPPY, ADD).returned(Content.NONE);
+        call(ONE_OWNER, ADD).returned(Content.NONE);
+        call(MAJORITY, 0).returned(Content.NONE);
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations("I6", "I6", "I1");
+        assertThat(exemptions.counts()).isEqualTo(Map.of(Exemption.QUORUMS_DO_NOT_OVERLAP, 1));
+    }
+
+    @Test
+    void lostWriteThatIsOnASnapshot_isFound() {
+        losses.add(new DataLoss(nowNanos, ADD, true, true));
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations("I1");
+    }
+
+    @Test
+    void lostWriteThatIsOnNoDisk_isExempt() {
+        losses.add(new DataLoss(nowNanos, 0, true, true));
+        call(CONVERGED, 0).returned(Content.NONE);
+        assertViolations();
+        assertThat(exemptions.counts()).containsOnlyKeys(Exemption.ALL_COPIES_DESTROYED);
+    }
+
+    @Test
+    void deleteThatLeavesAWriteOfAllOwners_isFound() {
+        call(ONE_OWNER, ADD).writes(0, CallEvent.ADDS);
+        call(CONVERGED, 0).returned(ADDED);
+        assertViolations("I5");
+    }
+
+    @Test
+    void deleteThatLeavesAWriteThatAnOwnerLacked_isExemptUnlessQuorumsOverlap() {
+        call(ONE_OWNER, 0).writes(0, CallEvent.ADDS);
+        call(MAJORITY, 0).writes(0, CallEvent.ADDS);
+        call(CONVERGED, 0).returned(ADDED);
+        assertViolations("I5");
+        assertThat(exemptions.counts()).isEqualTo(Map.of(Exemption.UNSEEN_BY_DELETE, 1));
+    }
+
+    @Test
+    void putThatDoublesTheBalanceOrErasesAnUnknownField_isFound() {
+        call(ONE_OWNER, ADD).writes(4, CallEvent.ITEMS);
+        call(CONVERGED, 0).returned(new Content(4, 1, 2 * CallChecker.BALANCE));
+        call(CONVERGED, 0).returned(new Content(4, 0, CallChecker.BALANCE));
+        assertViolations("I3", "I1");
+    }
+
+    @Test
+    void expiry_explainsAMissingKey_butNoMissingPart() {
+        expired = ADD;
+        call(MAJORITY, 0).returned(Content.NONE);
+        call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, CallChecker.BALANCE));
+        call(CONVERGED, 0).returned(new Content(0, 4, 0));
+        assertViolations("I1");
+    }
+
+    @Test
+    void doubledRefusedOrUnwrittenAdd_isFound() {
+        call(SLOPPY, 0).writes(8, 0).ended(Outcome.NOT_APPLIED, nowNanos);
+        List.of(2, 4, 16).forEach(sum -> call(SLOPPY, 0).returned(new Content(0, sum, 0)));
+        assertViolations("I3", "I8", "I2");
+    }
+
+    @Test
+    void watchThatGoesBack_isFound() {
+        List.of(ADDED, Content.NONE, ADDED).forEach(content -> checker.notified(content, ++nowNanos));
+        assertViolations("BACK", "BACK");
+    }
+
+    private CallEvent call(Consistency consistency, long onAllOwners) {
+        return checker.add(new CallEvent("call", consistency, ++nowNanos, onAllOwners))
+                .ended(Outcome.OK, ++nowNanos);
+    }
+
+    private void assertViolations(String... invariants) {
+        assertThat(checker.check()).map(violation -> violation.split(" ")[0]).containsExactly(invariants);
+    }
+
+    @Override
+    public boolean hadExpired(long marks, long nanos) {
+        return (marks & expired) != 0;
+    }
+
+    @Override
+    public boolean wasExecutedTwice(long mark) {
+        return false;
+    }
+
+    @Override
+    public List<DataLoss> lossesSince(long nanos) {
+        return losses;
+    }
+}
