@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyWatch<V, T> implements Watch {
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long SKEW_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     private final TypedStore<V> store;
     private final NodeRuntime runtime;
@@ -218,9 +219,12 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private boolean isShown(Siblings read) {
-        // A node whose clock is behind still returns values that have expired at another.
+        // A node whose clock is behind still returns values that have expired at another. If they are far from their
+        // expiry, the other was wrong.
+        long soonMillis = store.stores.millis() + SKEW_MILLIS;
+        boolean hasExpired = read.values().stream().anyMatch(one -> one.expiresAtMillis() < soonMillis);
         return Arrays.equals(hash(read), shown)
-                || (wasEmpty && !read.values().isEmpty() && read.context().equals(seen));
+                || (wasEmpty && hasExpired && read.context().equals(seen));
     }
 
     private static byte[] hash(Siblings read) {

@@ -14,6 +14,7 @@ import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,22 @@ class ClockSkewTest {
 
         cluster.jumpClock("b", HOUR.negated());
         assertThat(cluster.open("b").health().ready()).isTrue();
+    }
+
+    @Test
+    void watch_thatSawAKeyExpireByAWrongClock_showsItAgainOnceTheClockIsRight() {
+        start(3);
+        cluster.run(HEARTBEATS);
+        cluster.isolate("b");
+        cluster.crash("b");
+        cluster.jumpClock("b", HOUR);
+        List<List<String>> states = new ArrayList<>();
+        notes("b").watch("k", read -> states.add(read.siblings()), Option.r(1));
+
+        cluster.heal();
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(states).containsExactly(List.of(), List.of("old"));
     }
 
     @Test
