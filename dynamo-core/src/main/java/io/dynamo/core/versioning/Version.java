@@ -1,6 +1,8 @@
 package io.dynamo.core.versioning;
 
 import io.dynamo.api.WriteId;
+import java.util.Arrays;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,14 @@ public record Version(
         WriteId writeId,
         @Nullable Slice content,
         @Nullable Slice remains) {
+
+    /**
+     * Orders the forms of one version; a merge keeps the greatest. A value wins over its dropped form. Repeats differ if
+     * each retry has read the key again (ADR 0003).
+     */
+    static final Comparator<Version> PRECEDENCE = Comparator.comparing((Version one) -> !one.isDropped())
+            .thenComparingLong(Version::timestamp)
+            .thenComparingInt(Version::hashOfRepeatedRemains);
 
     /**
      * Creates a version from a whole array.
@@ -55,6 +65,15 @@ public record Version(
     /** Returns whether this version was minted for a repeat of its write ({@link Dot#ofRepeat}). */
     public boolean isRepeat() {
         return dot.actor().isRepeat();
+    }
+
+    /** Chooses between this version and another form of it. */
+    Version merge(Version other) {
+        return PRECEDENCE.compare(this, other) < 0 ? other : this;
+    }
+
+    int hashOfRepeatedRemains() {
+        return remains != null && isRepeat() ? Arrays.hashCode(remains.bytes()) : 0;
     }
 
     /** Returns whether this version is a tombstone. */

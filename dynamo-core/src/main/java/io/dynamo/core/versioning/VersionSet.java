@@ -64,7 +64,7 @@ public final class VersionSet {
 
     /**
      * Merges two replicas' records (syntactic reconciliation). A version stays if both have it, or if one has it and
-     * the other has not seen it. A value wins over its {@linkplain Version#isDropped dropped} form.
+     * the other has not seen it. {@link Version#merge} chooses between two forms of one version.
      *
      * @return the merged record; this or the other one if it already is the result
      */
@@ -83,7 +83,7 @@ public final class VersionSet {
                     ? 1
                     : j == other.versions.length ? -1 : versions[i].dot().compareTo(other.versions[j].dot());
             if (order == 0) {
-                kept.add(versions[i].isDropped() ? other.versions[j] : versions[i]);
+                kept.add(versions[i].merge(other.versions[j]));
                 i++;
                 j++;
             } else if (order < 0) {
@@ -302,7 +302,7 @@ public final class VersionSet {
         for (int i = 0; i < bare.length; i++) {
             Version full = versions[i];
             bare[i] = full.isTombstone()
-                    ? full.asTombstone()
+                    ? (full.isRepeat() ? full : full.asTombstone())
                     : new Version(full.dot(), full.timestamp(), full.expiresAtMillis(), full.writeId(), new byte[0]);
         }
         return new VersionSet(context, bare);
@@ -478,7 +478,7 @@ public final class VersionSet {
         }
         for (int i = 0; i < versions.length; i++) {
             if (!versions[i].dot().equals(others.get(i).dot())
-                    || versions[i].isDropped() != others.get(i).isDropped()) {
+                    || Version.PRECEDENCE.compare(versions[i], others.get(i)) != 0) {
                 return false;
             }
         }

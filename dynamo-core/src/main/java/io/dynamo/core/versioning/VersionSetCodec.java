@@ -63,7 +63,7 @@ public final class VersionSetCodec {
     /**
      * Encodes the causality of a set: its context and the dots of its live versions. A dot identifies one value, so
      * these bytes identify the set. Versions that were dropped beside a value are listed too, as another replica may have
-     * to restore them. Dropping all values changes nothing (ADR 0029).
+     * to restore them. Dropping all values changes nothing (ADR 0029). A repeat also lists what may differ between its coordinators.
      */
     public static byte[] encodeCausality(VersionSet set) {
         Bytes.Writer out = new Bytes.Writer(64);
@@ -72,6 +72,9 @@ public final class VersionSetCodec {
         out.varint(set.versions().size());
         for (Version version : set.versions()) {
             out.varint(actors.of(version.dot().actor())).varint(version.dot().counter());
+            if (version.isRepeat()) {
+                out.varint(version.timestamp()).varint(Integer.toUnsignedLong(version.hashOfRepeatedRemains()));
+            }
         }
         for (int i = 0; i < set.versions().size(); i++) {
             if (set.versions().get(i).isDropped() && set.hasValue()) {

@@ -9,9 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dynamo.api.WriteId;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Histories that went wrong in other stores. */
 class VersionSetTest {
@@ -232,5 +235,25 @@ class VersionSetTest {
         assertThatThrownBy(() -> VersionSet.of(CausalContext.EMPTY, List.of(once, once)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("twice");
+    }
+
+    /** A put or delete by key reads again when it is retried, so two coordinators may mint different repeats. */
+    @ParameterizedTest
+    @CsvSource({"2, old", "1, new"})
+    void retriesOfOneDelete_thatHaveReadDifferentStates_converge(long timestamp, String remains) {
+        VersionSet first = retriedDelete(1, "old");
+        VersionSet second = retriedDelete(timestamp, remains);
+
+        assertThat(first.merge(second)).isEqualTo(second.merge(first));
+        assertThat(VersionSetCodec.encodeCausality(first)).isNotEqualTo(VersionSetCodec.encodeCausality(second));
+        assertThat(second.merge(first.withoutValues())).isEqualTo(second.merge(first));
+    }
+
+    private static VersionSet retriedDelete(long timestamp, String remains) {
+        WriteId id = new WriteId(1, 2);
+        return VersionSet.of(
+                CausalContext.EMPTY,
+                List.of(new Version(
+                        Dot.ofRepeat(id), timestamp, 0, id, null, Slice.of(remains.getBytes(StandardCharsets.UTF_8)))));
     }
 }
