@@ -36,7 +36,8 @@ public interface StorageEngine extends AutoCloseable {
      *     in transit to other nodes
      * @param durability the failures that the write must survive once it is completed
      * @param completion called once, on any thread, with null on success or else with the failure. It may be called
-     *     before this method returns. If it is never called, the replies to later batches are blocked
+     *     before this method returns. An engine that refuses a batch because of overload must do so by then, as the
+     *     write buffer acknowledges all other batches. If it is never called, the replies to later batches are blocked
      */
     void write(WriteBatch batch, Durability durability, Consumer<@Nullable StorageException> completion);
 

@@ -34,7 +34,7 @@ public final class WriteBuffer {
         return true;
     }
 
-    /** Subtracts writes whose commit has ended; {@code failure} is null if it succeeded. */
+    /** Subtracts writes whose commit has ended; {@code failure} is null unless they were acknowledged and are lost. */
     public void end(int objects, @Nullable StorageException failure) {
         waiting.addAndGet(-objects);
         if (failure != null) {

@@ -22,8 +22,11 @@ public final class CommitBatch {
     final List<Consumer<@Nullable StorageException>> waiting = new ArrayList<>(4);
     final List<Remembered> ids = new ArrayList<>(2);
     List<Runnable> events = List.of();
-    // Writes that were acknowledged before this commit, from the write buffer.
+    // The number of writes that use the write buffer.
     int ahead;
+    // Callbacks that wait only until the engine has accepted the batch. If it refuses, they receive the failure.
+    final List<Consumer<@Nullable StorageException>> awaitingAcceptance = new ArrayList<>();
+    boolean isAccepted;
     Durability durability = Durability.BUFFERED;
     // Set by the first of two events: the completion of the write, or the return of the engine's write call.
     final AtomicBoolean met = new AtomicBoolean();

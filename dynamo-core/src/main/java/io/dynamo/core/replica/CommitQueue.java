@@ -50,6 +50,10 @@ final class CommitQueue {
             batch.end(e);
             batch.met.set(true);
         }
+        batch.isAccepted = !batch.isEnded() || batch.failure() == null;
+        if (batch.isAccepted) {
+            batch.awaitingAcceptance.forEach(done -> done.accept(null));
+        }
         // If the engine finished before it returned, skip the lane's queue.
         if (!batch.met.compareAndSet(false, true)) {
             resume();

@@ -377,6 +377,9 @@ public final class Replica {
         staged.finished(batch, failure, stored::show);
         writeIds.finished(batch);
         batch.notifyFollowers();
+        if (!batch.isAccepted) {
+            batch.waiting.addAll(batch.awaitingAcceptance);
+        }
         batch.waiting.forEach(waiting -> waiting.accept(failure));
         if (failure == null) {
             events.committed(batch, this);
@@ -439,15 +442,11 @@ public final class Replica {
             StoredRecord after,
             RecordPolicy store,
             Consumer<@Nullable StorageException> done) {
-        // The write buffer is for owners: a hint is written before it is acknowledged.
+        // The write buffer is for owners whose storage works. A hint is written before it is acknowledged.
         boolean isOwned = owned.owns(key);
-        boolean isAhead = isOwned && staged.takesAhead(store);
+        boolean isAhead = isOwned && canMint() && staged.takesAhead(store);
         CommitBatch batch = stage(key, isOwned, before, after, store.durability(), isAhead);
-        if (isAhead) {
-            done.accept(null);
-        } else {
-            batch.waiting.add(done);
-        }
+        (isAhead ? batch.awaitingAcceptance : batch.waiting).add(done);
         return batch;
     }
 
@@ -475,6 +474,7 @@ public final class Replica {
             Durability durability,
             boolean isAhead) {
         CommitBatch batch = batch();
+        batch.ahead += isAhead ? 1 : 0;
         if (stores.dropping().contains(key.store())) {
             // The change is dropped with its store. The batch must still be committed, as the caller waits for it.
             MetaKey.NOTHING.delete(batch.writes);

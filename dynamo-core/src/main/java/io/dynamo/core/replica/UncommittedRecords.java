@@ -25,7 +25,7 @@ final class UncommittedRecords {
     /**
      * A staged record.
      *
-     * @param isAhead whether the write was acknowledged before its commit
+     * @param isAhead whether the write is acknowledged as soon as the engine accepts its batch
      */
     private record Uncommitted(StoredRecord record, CommitBatch batch, boolean isAhead) {}
 
@@ -60,15 +60,16 @@ final class UncommittedRecords {
     }
 
     void put(StoredKey key, boolean isOwned, StoredRecord record, CommitBatch batch, boolean isAhead) {
-        batch.ahead += isAhead ? 1 : 0;
         staged(isOwned).put(key, new Uncommitted(record, batch, isAhead));
     }
 
     /** Runs a callback when the record of a key is as durable as its store promises. */
     void whenDurable(StoredKey key, Consumer<@Nullable StorageException> done) {
         Uncommitted uncommitted = staged(owned.owns(key)).get(key);
-        if (uncommitted == null || uncommitted.isAhead()) {
+        if (uncommitted == null || uncommitted.isAhead() && uncommitted.batch().isAccepted) {
             done.accept(null);
+        } else if (uncommitted.isAhead()) {
+            uncommitted.batch().awaitingAcceptance.add(done);
         } else {
             uncommitted.batch().waiting.add(done);
         }
@@ -90,7 +91,7 @@ final class UncommittedRecords {
             }
         }
         if (batch.ahead > 0) {
-            buffer.end(batch.ahead, failure);
+            buffer.end(batch.ahead, batch.isAccepted ? failure : null);
         }
     }
 

@@ -18,7 +18,7 @@ final class DurabilityBugs {
             PlantedBug.named("a record that is staged but not durable is acknowledged at once")
                     .in(
                             "UncommittedRecords",
-                            "if (uncommitted == null || uncommitted.isAhead()) {",
+                            "if (uncommitted == null || uncommitted.isAhead() && uncommitted.batch().isAccepted) {",
                             "if (uncommitted == null || !uncommitted.batch().met.get()) {")
                     .breaks("I1", "I6", "I8")
                     .inProfile("swarm")
@@ -28,6 +28,11 @@ final class DurabilityBugs {
                     .breaks("I11")
                     .inProfile("swarm")
                     .failsTest("WriteBufferTest", "write_atTheBufferLimit_waitsForTheDisk"),
+            PlantedBug.named("the write buffer acknowledges a batch that the engine has refused")
+                    .in("CommitQueue", "!batch.isEnded() || batch.failure() == null;", "true;")
+                    .breaks("I1", "I6", "I8")
+                    .inProfile("swarm")
+                    .failsTest("WriteBufferTest", "write_thatTheEngineRefuses_isNotAcknowledged"),
             PlantedBug.named("a durable write is acknowledged from the write buffer")
                     .in("RecordPolicy", "entriesMax, true, 0)", "entriesMax, true, aheadMax)")
                     .breaks("I8")

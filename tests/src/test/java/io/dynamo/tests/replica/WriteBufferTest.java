@@ -115,4 +115,30 @@ class WriteBufferTest {
             assertThat(cluster.values("b", "k")).containsExactly("v");
         }
     }
+
+    @Test
+    void write_thatTheEngineRefuses_isNotAcknowledged() {
+        for (String refusing : ALL) {
+            try (TestCluster cluster = cluster(10)) {
+                cluster.engine(refusing).failsWrites = true;
+                assertThatThrownBy(() -> cluster.text("a").put("k", "v", Context.none(), Option.w(3), SOON))
+                        .isInstanceOf(QuorumException.class);
+                assertThat(cluster.core(refusing).stats().buffer().waiting()).isZero();
+                assertThat(cluster.core(refusing).stats().buffer().lost()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void write_afterAFailedCommit_waitsForTheDisk() {
+        try (TestCluster cluster = cluster(10)) {
+            hold(cluster);
+            cluster.text("a").put("k1", "v", Context.none(), Option.w(3));
+            cluster.engine("b").failHeldWrites();
+            hold(cluster);
+            assertThatThrownBy(() -> cluster.text("a").put("k2", "v", Context.none(), Option.w(3), SOON))
+                    .isInstanceOf(QuorumException.class);
+            release(cluster);
+        }
+    }
 }
