@@ -17,6 +17,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.MemberStatus.State;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.Members;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -114,6 +115,19 @@ final class InvariantChecker {
             hints.stored(id, batch);
             expiry.stored(batch);
         });
+        cluster.tapDiskFailures(this::failedToWrite);
+    }
+
+    /** A failed disk write destroys the copies that its node has acknowledged from the write buffer. */
+    private void failedToWrite(String id, WriteBatch batch) {
+        NodeCore core = cluster.core(id);
+        if (core != null
+                && core.stats().buffer().waiting() > 0
+                && batch.changes().stream().anyMatch(change -> change.space() == KeySpace.RECORDS)) {
+            history.happened(cluster.now().toNanos(), "-- the disk of " + id + " fails to write buffered records");
+            history.destroyed(id, cluster.now().toNanos());
+            disks.lostData(List.of());
+        }
     }
 
     /** Returns the entries that a node may lack because they were pruned or purged. */

@@ -13,6 +13,8 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.core.embedded.EmbeddedNode;
+import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SimulatedMachine;
 import io.dynamo.testkit.internal.SimulationProfile;
@@ -48,6 +50,18 @@ class SimulatedClusterTest {
         cluster.run(SOON);
         EmbeddedNode node = (EmbeddedNode) Objects.requireNonNull(cluster.node("a"));
         assertThat(node.stats().suspicions()).isZero();
+    }
+
+    @Test
+    void stop_writesTheBatchesThatWaitForTheDisk() {
+        SimulatedMachine machine = cluster.machine("a");
+        byte[] key = {1};
+        machine.disk.accept(
+                new WriteBatch().put(KeySpace.RECORDS, key, new byte[] {2}),
+                cluster.now().toNanos());
+        cluster.stop("a");
+        cluster.run(SOON);
+        assertThat(machine.disk.shown(KeySpace.RECORDS, key)).containsExactly(2);
     }
 
     @Test

@@ -126,7 +126,7 @@ public final class SimulatedMachine {
     void stopCleanly(@Nullable Run ending) {
         if (run == ending) {
             stop();
-            disk.syncAll();
+            disk.close();
         }
     }
 

@@ -53,6 +53,7 @@ public final class VirtualCluster {
     private final VirtualNetwork network;
     private final Map<String, SimulatedMachine> machines = new TreeMap<>();
     private final Members memberChanges = new Members(this);
+    private BiConsumer<String, WriteBatch> failureTap = (id, batch) -> {};
     private BiConsumer<String, WriteBatch> tap = (id, batch) -> {};
 
     /**
@@ -426,7 +427,13 @@ public final class VirtualCluster {
         machines.values().forEach(this::tap);
     }
 
+    /** Observes every batch that a disk fails to write after it was queued. */
+    public void tapDiskFailures(BiConsumer<String, WriteBatch> observer) {
+        failureTap = observer;
+    }
+
     private void tap(SimulatedMachine machine) {
+        machine.disk.tapFailures(batch -> failureTap.accept(machine.member.id(), batch));
         machine.disk.tap(batch -> tap.accept(machine.member.id(), batch));
     }
 

@@ -33,6 +33,7 @@ public final class VirtualDisk {
     private int slowness = 1;
     private boolean isFull;
     private Consumer<WriteBatch> tap = batch -> {};
+    private Consumer<WriteBatch> failureTap = batch -> {};
 
     public VirtualDisk(VirtualScheduler scheduler, String node, SimulationProfile.Disk profile) {
         this.random = scheduler.random("disk/" + node);
@@ -42,6 +43,11 @@ public final class VirtualDisk {
     /** Observes every batch that is written. */
     public void tap(Consumer<WriteBatch> newTap) {
         tap = newTap;
+    }
+
+    /** Observes every batch that fails after it was queued. */
+    void tapFailures(Consumer<WriteBatch> newTap) {
+        failureTap = newTap;
     }
 
     /** Changes the delays and errors from now on. */
@@ -81,12 +87,14 @@ public final class VirtualDisk {
     public @Nullable StorageException write(WriteBatch batch, boolean sync) {
         if (isFull) {
             unsynced.remove(batch);
+            failureTap.accept(batch);
             return new StorageException("a virtual disk is full", null);
         }
         if (random.happens(profile.failedWrites())) {
             if (random.happens(0.5)) {
                 unsynced.remove(batch);
             }
+            failureTap.accept(batch);
             return new StorageException("a virtual disk failed to write, as its profile says", null);
         }
         visible.apply(batch);
@@ -106,6 +114,12 @@ public final class VirtualDisk {
     public void syncAll() {
         unsynced.forEach(durable::apply);
         unsynced.clear();
+    }
+
+    /** Writes and syncs the queued batches, as an engine does when it is closed. */
+    void close() {
+        syncAll();
+        visible = durable.copy();
     }
 
     public byte @Nullable [] read(KeySpace space, byte[] key) {
