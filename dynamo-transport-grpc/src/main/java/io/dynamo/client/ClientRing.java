@@ -3,10 +3,9 @@ package io.dynamo.client;
 import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeyGroups;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -63,7 +62,7 @@ record ClientRing(
 
     private int partition(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        byte[] hash = md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
+        byte[] hash = Hashes.md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
         long position = 0;
         for (int i = 0; i < Long.BYTES; i++) {
             position = (position << Byte.SIZE) | (hash[i] & 0xff);
@@ -71,13 +70,5 @@ record ClientRing(
         // The upper half of the unsigned product position * Q.
         long high = Math.multiplyHigh(position, partitions.size());
         return (int) (position < 0 ? high + partitions.size() : high);
-    }
-
-    private static MessageDigest md5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
-        }
     }
 }

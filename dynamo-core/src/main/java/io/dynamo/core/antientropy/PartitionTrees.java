@@ -11,6 +11,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -37,7 +38,7 @@ public final class PartitionTrees implements CommitParticipant {
     private final StorageEngine engine;
     private final Set<StoredKey> staged;
     private final PerPartition<Partition> partitions = new PerPartition<>();
-    private final MessageDigest sha = Digest.sha256();
+    private final MessageDigest sha = Hashes.sha256();
 
     private static final class Partition {
         @Nullable

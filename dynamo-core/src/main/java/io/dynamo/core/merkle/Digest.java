@@ -2,9 +2,9 @@ package io.dynamo.core.merkle;
 
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
+import io.dynamo.spi.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Fingerprint of the causal state of one record, or of many records (Dynamo §4.7). The digest of many records is the
@@ -26,8 +26,6 @@ public record Digest(long high, long low) {
      */
     public static final byte FORMAT = 1;
 
-    private static final MessageDigest SHA_256 = find();
-
     /**
      * Computes the digest of a record from its key, its context and the dots of its live versions. Values, timestamps
      * and write ids are left out: the dots determine them. A sibling that was dropped too early changes the digest.
@@ -36,10 +34,10 @@ public record Digest(long high, long low) {
      * @return {@link #NONE} for an empty set
      */
     public static Digest of(byte[] key, VersionSet set) {
-        return of(key, set, sha256());
+        return of(key, set, Hashes.sha256());
     }
 
-    /** Computes the digest with a hash function from {@link #sha256}, which one thread at a time may reuse. */
+    /** Computes the digest with a hash function from {@link Hashes#sha256}, which one thread at a time may reuse. */
     public static Digest of(byte[] key, VersionSet set, MessageDigest sha) {
         if (set.isEmpty()) {
             return NONE;
@@ -74,22 +72,5 @@ public record Digest(long high, long low) {
 
     public byte[] bytes() {
         return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).array();
-    }
-
-    /** Returns a clone: looking up the algorithm costs as much as the digest of a small record. */
-    public static MessageDigest sha256() {
-        try {
-            return (MessageDigest) SHA_256.clone();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be copied", e);
-        }
-    }
-
-    private static MessageDigest find() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 }

@@ -2,17 +2,15 @@ package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.spi.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes a {@link DirectoryTable} for disk and wire: {@code [format 1][CRC32C of the rest][number of members]}, then
@@ -116,18 +114,11 @@ public final class DirectoryTableCodec {
     }
 
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, HEADER, bytes.length - HEADER);
-        return (int) crc.getValue();
+        return (int) Hashes.crc32c(bytes, HEADER, bytes.length);
     }
 
     /** Returns the first 8 bytes of the SHA-256 hash. */
     static long digest(byte[] encoded) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            return ByteBuffer.wrap(sha.digest(encoded)).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return ByteBuffer.wrap(Hashes.sha256().digest(encoded)).getLong();
     }
 }

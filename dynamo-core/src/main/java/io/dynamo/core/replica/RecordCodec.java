@@ -5,9 +5,9 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.StorageException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,8 +70,6 @@ public final class RecordCodec {
     }
 
     static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, HEADER, bytes.length - HEADER);
-        return (int) crc.getValue();
+        return (int) Hashes.crc32c(bytes, HEADER, bytes.length);
     }
 }

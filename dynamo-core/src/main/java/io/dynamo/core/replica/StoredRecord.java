@@ -6,6 +6,7 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
 import java.security.MessageDigest;
@@ -58,7 +59,7 @@ public final class StoredRecord {
     /** Returns the digest for the Merkle tree. */
     public Digest digest(StoredKey key) {
         Digest known = digest;
-        return known != null ? known : digest(key, Digest.sha256());
+        return known != null ? known : digest(key, Hashes.sha256());
     }
 
     /** Computes the digest with the caller's hash function. */

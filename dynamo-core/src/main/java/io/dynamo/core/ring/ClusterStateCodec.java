@@ -5,6 +5,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.Hashes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link ClusterState}: the same bytes on disk and in messages, with a checksum at the end. */
@@ -74,7 +74,7 @@ public final class ClusterStateCodec {
                 out.writeUTF(store.getKey());
                 out.writeLong(store.getValue());
             }
-            out.writeLong(checksum(bytes.toByteArray(), bytes.size()));
+            out.writeLong(Hashes.crc32c(bytes.toByteArray(), 0, bytes.size()));
             return bytes.toByteArray();
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory cannot fail", e);
@@ -121,7 +121,7 @@ public final class ClusterStateCodec {
                 throw new IllegalArgumentException("format " + format + "; allowed: " + FORMAT);
             }
             if (new DataInputStream(new ByteArrayInputStream(bytes, end, CHECKSUM_BYTES)).readLong()
-                    != checksum(bytes, end)) {
+                    != Hashes.crc32c(bytes, 0, end)) {
                 throw new IllegalArgumentException("wrong checksum");
             }
             Origin origin = new Origin(in.readLong(), in.readUTF());
@@ -189,11 +189,5 @@ public final class ClusterStateCodec {
             quorums.add(new StoreQuorum(in.readUTF(), in.readInt(), in.readInt(), in.readInt()));
         }
         return Placement.withOwners(onRing, places).withReplicas(replicas).with(quorums);
-    }
-
-    private static long checksum(byte[] bytes, int end) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, end);
-        return crc.getValue();
     }
 }

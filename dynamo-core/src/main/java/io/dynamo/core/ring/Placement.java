@@ -1,10 +1,10 @@
 package io.dynamo.core.ring;
 
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.spi.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -284,19 +284,15 @@ public final class Placement {
     }
 
     private long computeDigest() {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            for (RingMember member : members) {
-                sha.update((member.id() + '\0' + member.weight() + '\0' + member.zone() + '\0')
-                        .getBytes(StandardCharsets.UTF_8));
-            }
-            replicas.forEach((store, n) -> sha.update((store + '\0' + n + '\0').getBytes(StandardCharsets.UTF_8)));
-            generations.forEach((store, at) -> sha.update((store + '@' + at + '\0').getBytes(StandardCharsets.UTF_8)));
-            ByteBuffer table = ByteBuffer.allocate(owners.length * Integer.BYTES);
-            table.asIntBuffer().put(owners);
-            return ByteBuffer.wrap(sha.digest(table.array())).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+        MessageDigest sha = Hashes.sha256();
+        for (RingMember member : members) {
+            sha.update((member.id() + '\0' + member.weight() + '\0' + member.zone() + '\0')
+                    .getBytes(StandardCharsets.UTF_8));
         }
+        replicas.forEach((store, n) -> sha.update((store + '\0' + n + '\0').getBytes(StandardCharsets.UTF_8)));
+        generations.forEach((store, at) -> sha.update((store + '@' + at + '\0').getBytes(StandardCharsets.UTF_8)));
+        ByteBuffer table = ByteBuffer.allocate(owners.length * Integer.BYTES);
+        table.asIntBuffer().put(owners);
+        return ByteBuffer.wrap(sha.digest(table.array())).getLong();
     }
 }

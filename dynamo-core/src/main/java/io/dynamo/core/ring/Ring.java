@@ -1,9 +1,8 @@
 package io.dynamo.core.ring;
 
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeyGroups;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The ring of key positions, divided into Q equal partitions (Dynamo §4.2, §6.2 strategy 3).
@@ -19,8 +18,6 @@ public final class Ring {
     /** The name of the hash, which is stored in data directories and compared in handshakes. */
     public static final String HASH = "md5";
 
-    private static final MessageDigest MD5 = find();
-
     private Ring() {}
 
     /**
@@ -33,9 +30,9 @@ public final class Ring {
 
     /** Hashes a key. The tree position comes from the whole key, so a group spreads over its Merkle tree. */
     public static Hash hash(byte[] key) {
-        ByteBuffer whole = ByteBuffer.wrap(md5().digest(key));
+        ByteBuffer whole = ByteBuffer.wrap(Hashes.md5().digest(key));
         byte[] group = KeyGroups.of(key);
-        ByteBuffer placed = group == null ? whole : ByteBuffer.wrap(md5().digest(group));
+        ByteBuffer placed = group == null ? whole : ByteBuffer.wrap(Hashes.md5().digest(group));
         return new Hash(placed.getLong(0), whole.getLong(Long.BYTES));
     }
 
@@ -59,22 +56,5 @@ public final class Ring {
         // Upper half of the 128-bit product position * Q, unsigned: exact for every Q, not only powers of two.
         long high = Math.multiplyHigh(position, partitions);
         return (int) (position < 0 ? high + partitions : high);
-    }
-
-    /** Clones a shared instance: looking up the algorithm takes as long as hashing a key. */
-    private static MessageDigest md5() {
-        try {
-            return (MessageDigest) MD5.clone();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's MD5 can be copied", e);
-        }
-    }
-
-    private static MessageDigest find() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
-        }
     }
 }

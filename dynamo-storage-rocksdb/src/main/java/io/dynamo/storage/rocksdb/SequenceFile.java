@@ -1,5 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
+import io.dynamo.spi.Hashes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * Records the position of the database's log, in a small file beside the database. If the log is later truncated, the
@@ -125,22 +125,17 @@ final class SequenceFile implements AutoCloseable {
                 .putLong(generation)
                 .putLong(synced)
                 .putLong(last);
-        return slot.putLong(checksum(slot.array())).array();
+        return slot.putLong(Hashes.crc32c(slot.array(), 0, CHECKED_BYTES)).array();
     }
 
     private static Reading slot(ByteBuffer slot) {
         byte[] bytes = new byte[SLOT_BYTES];
         slot.get(bytes);
         ByteBuffer fields = ByteBuffer.wrap(bytes);
-        boolean good = fields.getLong() == MAGIC && fields.getLong(CHECKED_BYTES) == checksum(bytes);
+        boolean good =
+                fields.getLong() == MAGIC && fields.getLong(CHECKED_BYTES) == Hashes.crc32c(bytes, 0, CHECKED_BYTES);
         return good
                 ? new Reading(State.GOOD, fields.getLong(), fields.getLong(), fields.getLong())
                 : Reading.without(State.DAMAGED);
-    }
-
-    private static long checksum(byte[] slot) {
-        CRC32C crc = new CRC32C();
-        crc.update(slot, 0, CHECKED_BYTES);
-        return crc.getValue();
     }
 }

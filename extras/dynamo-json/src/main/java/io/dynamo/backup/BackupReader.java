@@ -2,6 +2,7 @@ package io.dynamo.backup;
 
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.internal.Stores;
+import io.dynamo.spi.Hashes;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -44,7 +45,7 @@ final class BackupReader implements Closeable {
     private final Path file;
     private final boolean isHandMade;
     private final BufferedInputStream bytes;
-    private final MessageDigest digest = BackupWriter.sha256();
+    private final MessageDigest digest = Hashes.sha256();
     private @Nullable BufferedReader lines;
     private long lineNumber;
     private long lineBytes;

@@ -1,11 +1,11 @@
 package io.dynamo.backup;
 
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.spi.Hashes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -31,7 +31,7 @@ final class BackupWriter {
             .build());
     static final int BUFFER_BYTES = 64 << 10;
 
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Hashes.sha256();
     private final GZIPOutputStream out;
 
     BackupWriter(OutputStream file, Map<String, StoreMode> stores) throws IOException {
@@ -79,13 +79,5 @@ final class BackupWriter {
         byte[] bytes = (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
         digest.update(bytes);
         out.write(bytes);
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
     }
 }

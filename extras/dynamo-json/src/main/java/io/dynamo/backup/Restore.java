@@ -15,6 +15,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.internal.Stores;
 import io.dynamo.internal.WriteWindow;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.spi.Hashes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -448,7 +449,7 @@ public final class Restore {
 
         /** Deletes keys that are not in the file. Handles one slice of the hash space at a time, to bound memory. */
         private void deleteOthers(long share, long shares) throws IOException {
-            MessageDigest digest = BackupWriter.sha256();
+            MessageDigest digest = Hashes.sha256();
             LongStream.Builder inFile = LongStream.builder();
             try (BackupReader reader = new BackupReader(file, isHandMade)) {
                 for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {

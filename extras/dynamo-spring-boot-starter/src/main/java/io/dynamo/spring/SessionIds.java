@@ -3,8 +3,7 @@ package io.dynamo.spring;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.dynamo.spi.Hashes;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -60,10 +59,6 @@ final class SessionIds {
     }
 
     static String hash(String text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return HexFormat.of().formatHex(Hashes.sha256().digest(text.getBytes(UTF_8)));
     }
 }

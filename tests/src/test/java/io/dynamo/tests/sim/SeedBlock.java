@@ -1,8 +1,8 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.spi.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +22,7 @@ final class SeedBlock {
     private final long first;
     private final long last;
     private final Listener listener;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Hashes.sha256();
     private final List<Long> broken = new ArrayList<>();
     private long events;
 
@@ -87,13 +87,5 @@ final class SeedBlock {
             broken.add(report.seed());
         }
         listener.done(report);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 }

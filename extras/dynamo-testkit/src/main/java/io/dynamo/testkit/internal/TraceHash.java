@@ -1,9 +1,9 @@
 package io.dynamo.testkit.internal;
 
+import io.dynamo.spi.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -12,17 +12,10 @@ import java.util.HexFormat;
  */
 public final class TraceHash {
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = Hashes.sha256();
     private final ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES + 3 * Integer.BYTES);
-    private long deliveries;
 
-    TraceHash() {
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
+    TraceHash() {}
 
     void delivered(long nanos, long sequence, int fromPort, int toPort, byte[] bytes) {
         head.clear();
@@ -34,7 +27,6 @@ public final class TraceHash {
                 .flip();
         digest.update(head);
         digest.update(bytes);
-        deliveries++;
     }
 
     /** Adds another fact that must be equal in a replay, such as the result of a client. */
@@ -43,16 +35,8 @@ public final class TraceHash {
         digest.update((byte) 0);
     }
 
-    long deliveries() {
-        return deliveries;
-    }
-
     /** Returns the digest so far; more may be added afterwards. */
     public String hex() {
-        try {
-            return HexFormat.of().formatHex(((MessageDigest) digest.clone()).digest());
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
-        }
+        return HexFormat.of().formatHex(Hashes.copy(digest).digest());
     }
 }
