@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -57,11 +56,9 @@ record BulkCall<T>(Bulk<?, ?, ?> bulk, Supplier<T> summary) {
 
     /** Starts a call; a call that cannot be prepared fails its stage. */
     static <T> CompletionStage<T> start(Supplier<BulkCall<T>> prepare) {
-        try {
+        return Failures.attempt(() -> {
             BulkCall<T> call = prepare.get();
             return call.bulk.start(call.summary);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        });
     }
 }

@@ -8,6 +8,8 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Unwraps and restates the failures of operations. */
 public final class Failures {
@@ -17,6 +19,15 @@ public final class Failures {
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+
+    /** Starts asynchronous work, and returns an exception that it throws at once as a failed future. */
+    public static <T> CompletableFuture<T> attempt(Supplier<? extends CompletionStage<T>> work) {
+        try {
+            return work.get().toCompletableFuture();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Returns a future that was derived from another, and cancels that one when it is cancelled itself. */

@@ -14,10 +14,10 @@ import io.dynamo.api.Watch;
 import io.dynamo.spi.ByteStore.CompleteRead;
 import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.Hashes;
 import io.dynamo.spi.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +113,7 @@ public final class KeyWatch<V, T> implements Watch {
                         TimeUnit.MILLISECONDS.toNanos(1 + Math.abs(one.expiresAtMillis() - store.stores.millis())))
                 .reduce(watches.untilPollNanos(phase), Math::min);
         long retryAtNanos = runtime.nanoTime() + Math.min(nanos, watches.retryNanos());
-        waiting = attempt(() -> store.bytes.awaitChange(key, seen, nanos));
+        waiting = Failures.attempt(() -> store.bytes.awaitChange(key, seen, nanos));
         if (hasEnded()) {
             waiting.cancel(false);
         }
@@ -228,21 +227,16 @@ public final class KeyWatch<V, T> implements Watch {
     }
 
     private static byte[] hash(Siblings read) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            for (Sibling one : read.values()) {
-                sha.update(
-                        (one.expiresAtMillis() + " " + one.bytes().remaining() + " ").getBytes(StandardCharsets.UTF_8));
-                sha.update(one.bytes().duplicate());
-            }
-            if (!read.values().isEmpty()) {
-                // A delete beside an update changes only the remains.
-                read.remains().forEach(sha::update);
-            }
-            return sha.digest();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+        MessageDigest sha = Hashes.sha256();
+        for (Sibling one : read.values()) {
+            sha.update((one.expiresAtMillis() + " " + one.bytes().remaining() + " ").getBytes(StandardCharsets.UTF_8));
+            sha.update(one.bytes().duplicate());
         }
+        if (!read.values().isEmpty()) {
+            // A delete beside an update changes only the remains.
+            read.remains().forEach(sha::update);
+        }
+        return sha.digest();
     }
 
     private @Nullable Void report(Throwable failure) {
@@ -252,19 +246,11 @@ public final class KeyWatch<V, T> implements Watch {
 
     private CompletableFuture<Siblings> get(Option... more) {
         RequestOptions all = RequestOptions.of(Verb.GET, options(more));
-        return attempt(() -> store.bytes.get(key, all, store.bytes.timeoutNanos(all, false)));
+        return Failures.attempt(() -> store.bytes.get(key, all, store.bytes.timeoutNanos(all, false)));
     }
 
     private Option[] options(Option... more) {
         return Stream.concat(options.stream(), Stream.of(more)).toArray(Option[]::new);
-    }
-
-    private static <R> CompletableFuture<R> attempt(Supplier<CompletableFuture<R>> request) {
-        try {
-            return request.get();
-        } catch (RuntimeException e) {
-            return failedFuture(e);
-        }
     }
 
     private boolean hasEnded() {

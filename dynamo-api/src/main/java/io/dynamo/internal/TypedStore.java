@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -362,12 +361,10 @@ final class TypedStore<V> implements Store<V> {
         }
 
         private <R> CompletionStage<R> start(Supplier<Call<R>> prepare) {
-            try {
+            return Failures.attempt(() -> {
                 Call<R> call = prepare.get();
                 return call.operation().start(call.first(), steps);
-            } catch (RuntimeException e) {
-                return CompletableFuture.failedFuture(e);
-            }
+            });
         }
     }
 }

@@ -70,8 +70,7 @@ final class CompleteReadRequest extends PendingRequest {
             return;
         }
 
-        wakeNanos = Math.min(deadlineNanos, requests.nanoTime() + (deadlineNanos - startNanos) / RESENDS + 1);
-        requests.wakeBy(wakeNanos);
+        wakeIn((deadlineNanos - startNanos) / RESENDS + 1);
         for (Peer member : List.copyOf(asked)) {
             if (member.isSelf()) {
                 coordinator.replica().read(key, (set, failure) -> take(member, set, failure));

@@ -178,8 +178,7 @@ final class ForwardRequest extends CoordinatedRequest {
                         new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable())));
         if (sent) {
             sendsToThis++;
-            wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + waitNanos());
-            requests.wakeBy(wakeNanos);
+            wakeIn(waitNanos());
         } else if (isLinked) {
             // The frame may have arrived although the transport reports a failure: the connection broke too late.
             mayBeMinted = true;
@@ -235,8 +234,7 @@ final class ForwardRequest extends CoordinatedRequest {
             if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT) {
                 // Nothing was applied. Both nodes learn the latest state of the cluster within moments.
                 hasOtherState = true;
-                wakeNanos = Math.min(deadlineNanos, coordinator.runtime().nanoTime() + OTHER_STATE_NANOS);
-                requests.wakeBy(wakeNanos);
+                wakeIn(OTHER_STATE_NANOS);
                 return;
             }
             // The network may have delivered another copy of the frame to the incarnation that has ended.

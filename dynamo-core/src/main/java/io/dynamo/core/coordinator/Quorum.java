@@ -160,8 +160,12 @@ final class Quorum {
 
     /** Returns whether an answer is outstanding. */
     boolean isPending() {
+        return anyCall(ReplicaCall::isOpen);
+    }
+
+    boolean anyCall(Predicate<ReplicaCall> condition) {
         for (ReplicaCall call : calls) {
-            if (call.isOpen()) {
+            if (condition.test(call)) {
                 return true;
             }
         }
@@ -178,12 +182,7 @@ final class Quorum {
     }
 
     boolean awaitsHealthyReplica() {
-        for (ReplicaCall call : calls) {
-            if (call.isOpen() && call.peer.isUp()) {
-                return true;
-            }
-        }
-        return false;
+        return anyCall(call -> call.isOpen() && call.peer.isUp());
     }
 
     /** Returns the first list in which the quorum is not met; null if there is none. */
@@ -313,12 +312,7 @@ final class Quorum {
     }
 
     boolean isHintedFor(Peer owner) {
-        for (ReplicaCall call : calls) {
-            if (call.status == Status.HINTED && !call.isLost() && call.hintFor.contains(owner.id())) {
-                return true;
-            }
-        }
-        return false;
+        return anyCall(call -> call.status == Status.HINTED && !call.isLost() && call.hintFor.contains(owner.id()));
     }
 
     /** Returns whether a replica may give a better answer. A fallback without the key will not receive it later. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,21 +100,13 @@ final class WriteRequest extends QuorumRequest {
 
     /** Returns whether enough replicas are linked. If not, the write fails before anything is minted. */
     boolean canReachEnough() {
-        return reachableOwners() >= quorum.requiredOwners() && reachable() >= quorum.required();
+        return reachable(quorum::isOwner) >= quorum.requiredOwners() && reachable(peer -> true) >= quorum.required();
     }
 
-    private int reachableOwners() {
+    private int reachable(Predicate<Peer> among) {
         int reachable = 0;
         for (Peer peer : replicaPlan()) {
-            reachable += peer.isLinked() && quorum.isOwner(peer) ? 1 : 0;
-        }
-        return reachable;
-    }
-
-    private int reachable() {
-        int reachable = 0;
-        for (Peer peer : replicaPlan()) {
-            reachable += peer.isLinked() ? 1 : 0;
+            reachable += peer.isLinked() && among.test(peer) ? 1 : 0;
         }
         return reachable;
     }
@@ -307,12 +300,7 @@ final class WriteRequest extends QuorumRequest {
     }
 
     private boolean isOwnerExpected() {
-        for (ReplicaCall call : calls) {
-            if (call.isOwner && call.isOpen() && call.peer.isUp()) {
-                return true;
-            }
-        }
-        return false;
+        return quorum.anyCall(call -> call.isOwner && call.isOpen() && call.peer.isUp());
     }
 
     @Override
@@ -392,10 +380,12 @@ final class WriteRequest extends QuorumRequest {
             }
         }
         int all = quorum.required();
-        boolean lacksOwners = reachable() >= all;
+        boolean lacksOwners = reachable(peer -> true) >= all;
         int needed = lacksOwners ? quorum.requiredOwners() : all;
         String operation = describe() + (lacksOwners ? " with pw = " + needed : "") + " was not started, as only "
-                + (lacksOwners ? reachableOwners() + " of its owners" : reachable() + " of its replicas")
+                + (lacksOwners
+                        ? reachable(quorum::isOwner) + " of its owners"
+                        : reachable(peer -> true) + " of its replicas")
                 + " can be reached";
         QuorumException failure =
                 new QuorumException(operation, Outcome.NOT_APPLIED, needed, 0, unreachable, command.id());

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,22 +188,14 @@ public final class Handoff {
      * removed.
      */
     private boolean isAnyTargetReachable() {
-        return reachable().stream().anyMatch(target -> pending.countFor(target) > 0)
-                || pending.isAnyForOthersThan(members());
+        return members(this::isReachable).stream().anyMatch(target -> pending.countFor(target) > 0)
+                || pending.isAnyForOthersThan(members(peer -> true));
     }
 
-    private Set<String> members() {
+    private Set<String> members(Predicate<Peer> among) {
         Set<String> ids = new TreeSet<>();
         for (Peer peer : routing().members()) {
-            ids.add(peer.id());
-        }
-        return ids;
-    }
-
-    private Set<String> reachable() {
-        Set<String> ids = new TreeSet<>();
-        for (Peer peer : routing().members()) {
-            if (isReachable(peer)) {
+            if (among.test(peer)) {
                 ids.add(peer.id());
             }
         }
@@ -338,8 +331,8 @@ public final class Handoff {
     private boolean readPage(Page next) {
         reading = next;
         try {
-            Set<String> reachable = reachable();
-            Set<String> members = members();
+            Set<String> reachable = members(this::isReachable);
+            Set<String> members = members(peer -> true);
             // The missed writes of a former member are read too, and dropped.
             List<HandoffItem> read =
                     scan.next(PAGE_ENTRIES, PAGE_BYTES, id -> reachable.contains(id) || !members.contains(id));

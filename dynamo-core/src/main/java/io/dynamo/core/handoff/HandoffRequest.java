@@ -46,7 +46,7 @@ final class HandoffRequest extends PendingRequest {
         requests.add(this);
         boolean isSent = send();
         if (isSent) {
-            sleep();
+            wakeIn(RESEND_NANOS);
         } else {
             requests.remove(this);
         }
@@ -55,11 +55,6 @@ final class HandoffRequest extends PendingRequest {
 
     private boolean send() {
         return send(target, new PutReplicaRequest(item.key().store(), item.key().key(), item.set(), isSynced));
-    }
-
-    private void sleep() {
-        wakeNanos = Math.min(deadlineNanos, requests.nanoTime() + RESEND_NANOS);
-        requests.wakeBy(wakeNanos);
     }
 
     @Override
@@ -74,13 +69,8 @@ final class HandoffRequest extends PendingRequest {
         if (nowNanos >= deadlineNanos || !send()) {
             end(false);
         } else {
-            sleep();
+            wakeIn(RESEND_NANOS);
         }
-    }
-
-    @Override
-    public void onClose() {
-        requests.remove(this);
     }
 
     private void end(boolean isDelivered) {

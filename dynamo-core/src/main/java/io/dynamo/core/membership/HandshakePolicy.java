@@ -78,8 +78,7 @@ final class HandshakePolicy {
         try {
             if (!difference.isEmpty()) {
                 boolean isRecovering = directories.knowsAnother(link.id(), directory);
-                return Judgement.of(
-                        isRecovering ? Verdict.differentAndDataLost(difference) : Verdict.refused(difference));
+                return Judgement.of(isRecovering ? Verdict.refusedAfterLoss(difference) : Verdict.refused(difference));
             }
             if (!link.follow(handshake)) {
                 return Judgement.of(Verdict.refused("node " + link.id() + " runs at " + link.address()

@@ -203,16 +203,13 @@ public final class NodeCore {
      */
     public CompletableFuture<CoordinatedRead> get(String store, byte[] key, ReadPlan plan) {
         StoredKey placed = place(store, key);
-        CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
-        runOn(
+        return runOn(
                 lane,
                 plan.timeoutNanos(),
-                result,
                 Outcome.NOT_APPLIED,
-                () -> lane.coordinator().get(policy, placed, plan, result));
-        return result;
+                result -> lane.coordinator().get(policy, placed, plan, result));
     }
 
     /** Waits for a version that a context lacks. Returns an owner's context, or an empty one if there is no news. */
@@ -242,15 +239,12 @@ public final class NodeCore {
     /** Reads a key from every member. */
     public CompletableFuture<CoordinatedRead> getComplete(String store, byte[] key, long timeoutNanos) {
         StoredKey placed = place(store, key);
-        CompletableFuture<CoordinatedRead> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
-        runOn(
+        return runOn(
                 lane,
                 timeoutNanos,
-                result,
                 Outcome.NOT_APPLIED,
-                () -> lane.coordinator().getComplete(placed, timeoutNanos, result));
-        return result;
+                result -> lane.coordinator().getComplete(placed, timeoutNanos, result));
     }
 
     /**
@@ -263,10 +257,9 @@ public final class NodeCore {
     public CompletableFuture<CoordinatedWrite> put(
             String store, long generation, byte[] key, WriteCommand command, WritePlan plan) {
         StoredKey placed = place(store, key);
-        CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(placed.partition());
         StorePolicy policy = lane.services().policy(store);
-        runOn(lane, plan.timeoutNanos(), result, Outcome.UNKNOWN, () -> {
+        return runOn(lane, plan.timeoutNanos(), Outcome.UNKNOWN, result -> {
             // In this order: a drop raises the generation before it opens the store again.
             if (stores().dropping().contains(store) || stores().generation(store) != generation) {
                 DynamoException refusal = Coordinator.dropped(store);
@@ -275,7 +268,6 @@ public final class NodeCore {
                 lane.coordinator().put(policy, placed, command, plan, result);
             }
         });
-        return result;
     }
 
     /**
@@ -294,26 +286,24 @@ public final class NodeCore {
      * @param plan the quorum and the timeout
      */
     public CompletableFuture<PartitionPage> scan(ScanRequest request, ReadPlan plan) {
-        CompletableFuture<PartitionPage> result = new CompletableFuture<>();
         NodeLane lane = lanes.of(request.partition());
         StorePolicy policy = lane.services().policy(request.store());
-        runOn(
+        return runOn(
                 lane,
                 plan.timeoutNanos(),
-                result,
                 Outcome.NOT_APPLIED,
-                () -> lane.coordinator().scan(policy, request, plan, result));
-        return result;
+                result -> lane.coordinator().scan(policy, request, plan, result));
     }
 
     /**
      * Begins a request on a lane, unless its timeout passes while it waits there. If beginning throws, the request fails
      * too, so that its caller does not wait forever.
      */
-    private void runOn(
-            NodeLane lane, long timeoutNanos, CompletableFuture<?> result, Outcome outcome, Runnable request) {
+    private <T> CompletableFuture<T> runOn(
+            NodeLane lane, long timeoutNanos, Outcome outcome, Consumer<CompletableFuture<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         if (!isOpen(result)) {
-            return;
+            return result;
         }
         long queuedNanos = runtime().nanoTime();
         lane.lane().executeOwn(() -> {
@@ -324,13 +314,14 @@ public final class NodeCore {
                             "the timeout passed before the node could begin the request: retry later",
                             OperationLimit.RETRY_AFTER));
                 } else {
-                    request.run();
+                    request.accept(result);
                 }
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(new UnavailableException("the node stopped: " + e, outcome, null, e));
                 throw e;
             }
         });
+        return result;
     }
 
     private void receive(Envelope envelope) {

@@ -54,8 +54,7 @@ public final class PeerRequest extends PendingRequest {
     /** Sends the message. A failure is ignored, as the message is sent again soon. */
     private void send() {
         send(target, message);
-        wakeNanos = Math.min(deadlineNanos, requests.nanoTime() + RESEND_NANOS);
-        requests.wakeBy(wakeNanos);
+        wakeIn(RESEND_NANOS);
     }
 
     @Override
@@ -74,10 +73,5 @@ public final class PeerRequest extends PendingRequest {
         } else {
             send();
         }
-    }
-
-    @Override
-    public void onClose() {
-        requests.remove(this);
     }
 }

@@ -35,7 +35,15 @@ public abstract class PendingRequest {
     protected abstract void onWake(long nowNanos);
 
     /** Ends the request, as the node closes. */
-    public abstract void onClose();
+    public void onClose() {
+        requests.remove(this);
+    }
+
+    /** Sets the timer to fire after a delay, or at the deadline if that is earlier. */
+    protected final void wakeIn(long delayNanos) {
+        wakeNanos = Math.min(deadlineNanos, requests.nanoTime() + delayNanos);
+        requests.wakeBy(wakeNanos);
+    }
 
     /**
      * Returns whether it may still send or merge versions of a key from before the given time; see

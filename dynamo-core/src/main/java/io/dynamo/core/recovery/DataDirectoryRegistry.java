@@ -104,7 +104,7 @@ public final class DataDirectoryRegistry {
         }
         heard.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.SILENCE_NANOS);
         if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(heard::containsKey)) {
-            return Judgement.of(Verdict.taken(
+            return Judgement.of(Verdict.refusedAfterLoss(
                     "node " + member + " has a new data directory, but its known one may still be in use: retrying;"
                             + " if this persists, two processes use this node id, so stop one"));
         }

@@ -26,13 +26,7 @@ public final class HintCodec {
         List<byte[]> targets = record.hint().targets().stream()
                 .map(target -> target.getBytes(StandardCharsets.UTF_8))
                 .toList();
-        int targetBytes = targets.stream().mapToInt(target -> 1 + target.length).sum();
-        ByteBuffer out = ByteBuffer.allocate(RecordCodec.HEADER
-                + Long.BYTES
-                + 1
-                + targetBytes
-                + RecordCodec.ownBytes(record.own())
-                + record.set().encodedBytes());
+        ByteBuffer out = ByteBuffer.allocate(size(record));
         out.put(FORMAT).putInt(0).putLong(record.hint().sinceMillis()).put((byte) targets.size());
         targets.forEach(target -> out.put((byte) target.length).put(target));
         RecordCodec.putOwn(out, record.own());
@@ -44,8 +38,7 @@ public final class HintCodec {
     public static int size(StoredRecord record) {
         int targetBytes = 0;
         for (String target : record.hint().targets()) {
-            // Node ids are ASCII (see node.id).
-            targetBytes += 1 + target.length();
+            targetBytes += 1 + target.getBytes(StandardCharsets.UTF_8).length;
         }
         return RecordCodec.HEADER
                 + Long.BYTES

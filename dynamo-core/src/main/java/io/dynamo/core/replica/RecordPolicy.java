@@ -18,16 +18,6 @@ import io.dynamo.spi.Durability;
 public record RecordPolicy(
         Durability durability, boolean lastWriteOnly, int entriesMax, boolean isRaised, int aheadMax) {
 
-    /**
-     * Creates a policy without clock truncation and without write buffer.
-     *
-     * @param durability what an acknowledgement of a write guarantees
-     * @param lastWriteOnly whether only the version with the highest timestamp is kept
-     */
-    public RecordPolicy(Durability durability, boolean lastWriteOnly) {
-        this(durability, lastWriteOnly, Truncation.OFF, false, 0);
-    }
-
     /** Returns this policy with synced writes. */
     public RecordPolicy synced() {
         return durability == Durability.SYNC

@@ -15,11 +15,6 @@ import java.util.function.Predicate;
  */
 public record PurgePolicy(long millis, boolean isPurgeEnabled, int entries, Predicate<String> isLastWriteOnly) {
 
-    /** Creates a policy for stores that keep siblings. */
-    public PurgePolicy(long millis, boolean isPurgeEnabled, int entries) {
-        this(millis, isPurgeEnabled, entries, store -> false);
-    }
-
     /** Returns whether a record has versions that lost to its last write. */
     boolean hasLosers(StoredKey key, VersionSet set) {
         return set.versions().size() > 1 && isLastWriteOnly.test(key.store());

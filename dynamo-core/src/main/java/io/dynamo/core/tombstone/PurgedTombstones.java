@@ -26,14 +26,10 @@ final class PurgedTombstones {
         this.meta = meta;
     }
 
-    /** Returns whether the record with this digest was purged here. */
-    boolean isPurged(StoredKey key, Digest digest) {
-        return digest.equals(of(key.partition()).get(key));
-    }
-
     /** Returns whether a received record was purged here. */
     boolean wasPurged(StoredKey key, VersionSet set) {
-        return of(key.partition()).get(key) != null && isPurged(key, Digest.of(key.bytes(), set));
+        Digest digest = of(key.partition()).get(key);
+        return digest != null && digest.equals(Digest.of(key.bytes(), set));
     }
 
     private Map<StoredKey, Digest> of(int partition) {

@@ -34,18 +34,6 @@ public record WriteCommand(
         byte @Nullable [] remains) {
     private static final long LATE_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
-    /** Describes an ordinary write. */
-    public WriteCommand(
-            WriteId id,
-            CausalContext seen,
-            boolean blind,
-            long seenTimestamp,
-            byte @Nullable [] value,
-            Expiry expiry,
-            Attempt attempt) {
-        this(id, seen, blind, seenTimestamp, value, expiry, attempt, false, 0, null);
-    }
-
     public NodeEvent.Operation operation() {
         return value == null ? NodeEvent.Operation.DELETE : NodeEvent.Operation.PUT;
     }

@@ -152,18 +152,11 @@ public final class MembershipProtocol {
                 return new Verdict(false, false, false, false, false, reason);
             }
 
-            /** Refuses a node while another process with the same id may still run on the known data directory. */
-            public static Verdict taken(String reason) {
-                return new Verdict(false, false, true, false, false, reason);
-            }
-
             /**
-             * Refuses a node that has other settings and has also lost its data. The data loss counts even if other members
-             * accept the node.
-             *
-             * @param reason the difference
+             * Refuses a node that has also lost its data: its settings differ, or another process with the same id may
+             * still run on the known data directory. The data loss counts even if other members accept the node.
              */
-            public static Verdict differentAndDataLost(String reason) {
+            public static Verdict refusedAfterLoss(String reason) {
                 return new Verdict(false, false, true, false, false, reason);
             }
 
@@ -185,16 +178,6 @@ public final class MembershipProtocol {
             public static Verdict removed(String id) {
                 return new Verdict(false, true, false, false, true, ClusterState.removed(id));
             }
-        }
-
-        /** Returns whether the node may send requests. */
-        public boolean accepted() {
-            return verdict.accepted();
-        }
-
-        /** Returns whether the node must not serve at all. */
-        public boolean fatal() {
-            return verdict.fatal();
         }
     }
 

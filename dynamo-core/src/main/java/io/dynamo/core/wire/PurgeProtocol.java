@@ -35,13 +35,7 @@ public final class PurgeProtocol {
          * @param entries the version-vector entries of ended incarnations to prune; empty if the whole record is purged
          */
         @SuppressWarnings("ArrayRecordComponent") // never compared
-        public record Item(byte[] key, Digest digest, CausalContext entries) {
-
-            /** Creates an item that purges a whole record. */
-            public Item(byte[] key, Digest digest) {
-                this(key, digest, CausalContext.EMPTY);
-            }
-        }
+        public record Item(byte[] key, Digest digest, CausalContext entries) {}
 
         public PurgeRequest {
             items = List.copyOf(items);

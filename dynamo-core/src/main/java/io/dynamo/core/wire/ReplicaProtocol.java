@@ -70,11 +70,6 @@ public final class ReplicaProtocol {
             String store, byte[] key, VersionSet set, boolean sync, CausalContext truncated, List<String> hintFor)
             implements Message.KeyRequest {
 
-        /** Creates a request to an owner. */
-        public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync, CausalContext truncated) {
-            this(store, key, set, sync, truncated, List.of());
-        }
-
         /** Creates a request to an owner that prunes nothing. */
         public PutReplicaRequest(String store, byte[] key, VersionSet set, boolean sync) {
             this(store, key, set, sync, CausalContext.EMPTY, List.of());

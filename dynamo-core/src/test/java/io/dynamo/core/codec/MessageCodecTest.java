@@ -157,7 +157,7 @@ class MessageCodecTest {
             samples.add(new CoordinatePutRequest(
                     "carts",
                     KEY,
-                    new WriteCommand(ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier),
+                    new WriteCommand(ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier, false, 0, null),
                     new CoordinatePutRequest.Acks(2, 1, 0)));
         }
         for (CoordinatePutResponse.Failure failure : CoordinatePutResponse.Failure.values()) {
@@ -171,7 +171,7 @@ class MessageCodecTest {
             }
         }
         samples.addAll(ofHeartbeats());
-        samples.add(new PutReplicaRequest("carts", KEY, SET, false, SEEN));
+        samples.add(new PutReplicaRequest("carts", KEY, SET, false, SEEN, List.of()));
         samples.addAll(List.of(new ProbeRequest(17), new ProbeResponse()));
         samples.add(new PutReplicaRequest("carts", KEY, SET, false, CausalContext.EMPTY, List.of("b", "node-c")));
         samples.addAll(List.of(
@@ -343,14 +343,15 @@ class MessageCodecTest {
         return new CoordinatePutRequest(
                 "carts",
                 KEY,
-                new WriteCommand(ID, SEEN, false, 76, new byte[] {4}, new Expiry(60_000, 0), Attempt.FIRST),
+                new WriteCommand(
+                        ID, SEEN, false, 76, new byte[] {4}, new Expiry(60_000, 0), Attempt.FIRST, false, 0, null),
                 new CoordinatePutRequest.Acks(2, 1, 0));
     }
 
     private static List<Message> ofThoseWhoAreBehind() {
         return List.of(
                 new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300),
-                new HandshakeResponse(Verdict.taken("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301),
+                new HandshakeResponse(Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301),
                 new Rejection(Rejection.Reason.RECOVERING, "why"),
                 new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
@@ -398,7 +399,7 @@ class MessageCodecTest {
 
     private static List<Message> ofThoseWhoPurge(Digest digest) {
         List<Message> samples = new ArrayList<>();
-        PurgeRequest.Item item = new PurgeRequest.Item(KEY, digest);
+        PurgeRequest.Item item = new PurgeRequest.Item(KEY, digest, CausalContext.EMPTY);
         for (PurgeRequest.Step step : PurgeRequest.Step.values()) {
             samples.add(new PurgeRequest(step, 255, 300, "carts", List.of(item, item)));
         }

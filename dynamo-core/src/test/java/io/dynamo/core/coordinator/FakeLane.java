@@ -20,6 +20,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
+import io.dynamo.core.versioning.Truncation;
 import io.dynamo.internal.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
@@ -34,7 +35,7 @@ final class FakeLane {
 
     static final StorePolicy STORE = new StorePolicy(
             "s",
-            new RecordPolicy(Durability.BUFFERED, false),
+            new RecordPolicy(Durability.BUFFERED, false, Truncation.OFF, false, 0),
             false,
             true,
             100,
@@ -65,7 +66,8 @@ final class FakeLane {
                 IncarnationStore.open(runtime, engine, new byte[16]).join());
         ReplicaLookup owners = new ReplicaLookup(routing);
         Replica replica = new Replica(node, owners, RecordCache.last(), actor -> "");
-        data = LaneData.of(node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0));
+        data = LaneData.of(
+                node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
         lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new AssertionError(failure);
         });

@@ -108,7 +108,16 @@ class FallbackTest {
 
     private WriteCommand command(int number, CausalContext seen, Attempt attempt) {
         return new WriteCommand(
-                new WriteId(1_000, number), seen, true, 0, new byte[] {(byte) number}, Expiry.NEVER, attempt);
+                new WriteId(1_000, number),
+                seen,
+                true,
+                0,
+                new byte[] {(byte) number},
+                Expiry.NEVER,
+                attempt,
+                false,
+                0,
+                null);
     }
 
     private CompletableFuture<CoordinatedWrite> put(WriteCommand command) {

@@ -405,7 +405,10 @@ class QuorumRequestTest {
                 0,
                 ("value" + number).getBytes(),
                 Expiry.NEVER,
-                Attempt.ANONYMOUS);
+                Attempt.ANONYMOUS,
+                false,
+                0,
+                null);
     }
 
     private CompletableFuture<CoordinatedRead> get(ReadPlan plan) {

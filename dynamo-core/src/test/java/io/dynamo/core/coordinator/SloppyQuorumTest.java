@@ -362,7 +362,10 @@ class SloppyQuorumTest {
                 0,
                 ("value" + number).getBytes(),
                 Expiry.NEVER,
-                Attempt.ANONYMOUS);
+                Attempt.ANONYMOUS,
+                false,
+                0,
+                null);
     }
 
     private CompletableFuture<CoordinatedRead> get(ReadPlan plan) {

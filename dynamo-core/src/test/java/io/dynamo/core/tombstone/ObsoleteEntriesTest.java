@@ -31,7 +31,7 @@ class ObsoleteEntriesTest {
     private static final Incarnation NOW = Incarnation.of(50, HERE, 1);
     private static final StoredKey KEY = StoredKey.of("notes", "k".getBytes(StandardCharsets.UTF_8), 256);
 
-    private final ObsoleteEntries obsolete = new ObsoleteEntries(new PurgePolicy(AGE, true, 2));
+    private final ObsoleteEntries obsolete = new ObsoleteEntries(new PurgePolicy(AGE, true, 2, store -> false));
 
     private static VersionSet with(CausalContext context, Actor... live) {
         return VersionSet.of(
@@ -51,10 +51,10 @@ class ObsoleteEntriesTest {
         assertThat(obsolete.dueMillis(with(context(FIRST, SECOND, LAST), FIRST)))
                 .as("one alone is not worth it")
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(new ObsoleteEntries(new PurgePolicy(AGE, true, 0)).dueMillis(with(ALL)))
+        assertThat(new ObsoleteEntries(new PurgePolicy(AGE, true, 0, store -> false)).dueMillis(with(ALL)))
                 .as("off")
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(new ObsoleteEntries(new PurgePolicy(AGE, false, 2)).dueMillis(with(ALL)))
+        assertThat(new ObsoleteEntries(new PurgePolicy(AGE, false, 2, store -> false)).dueMillis(with(ALL)))
                 .as("nothing is looked for")
                 .isEqualTo(Long.MAX_VALUE);
     }

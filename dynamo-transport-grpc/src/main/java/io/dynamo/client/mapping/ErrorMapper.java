@@ -25,6 +25,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,21 @@ public final class ErrorMapper {
     // Errors travel in gRPC trailers, which contain the message twice. A client accepts 8 KiB of them by default.
     private static final int MESSAGE_BYTES_MAX = 900;
     private static final int FAILURE_BYTES_MAX = 3_000;
+
+    // The first match counts: a CancellationException is also an IllegalStateException.
+    private static final List<Map.Entry<Class<?>, Kind>> KINDS = List.of(
+            Map.entry(QuorumException.class, Kind.KIND_QUORUM),
+            Map.entry(OverloadedException.class, Kind.KIND_OVERLOADED),
+            Map.entry(InvalidContextException.class, Kind.KIND_CONTEXT),
+            Map.entry(LimitExceededException.class, Kind.KIND_LIMIT),
+            Map.entry(StorageFailedException.class, Kind.KIND_STORAGE),
+            Map.entry(OtherClusterException.class, Kind.KIND_CLUSTER),
+            Map.entry(WriteIdException.class, Kind.KIND_WRITE_ID),
+            Map.entry(CancellationException.class, Kind.KIND_ABORTED),
+            Map.entry(SecurityException.class, Kind.KIND_PERMISSION),
+            Map.entry(IllegalArgumentException.class, Kind.KIND_ARGUMENT),
+            Map.entry(UnavailableException.class, Kind.KIND_CLOSED),
+            Map.entry(IllegalStateException.class, Kind.KIND_CLOSED));
 
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -171,39 +188,11 @@ public final class ErrorMapper {
     }
 
     private static Kind kind(Throwable cause) {
-        if (cause instanceof QuorumException) {
-            return Kind.KIND_QUORUM;
-        }
-        if (cause instanceof OverloadedException) {
-            return Kind.KIND_OVERLOADED;
-        }
-        if (cause instanceof InvalidContextException) {
-            return Kind.KIND_CONTEXT;
-        }
-        if (cause instanceof LimitExceededException) {
-            return Kind.KIND_LIMIT;
-        }
-        if (cause instanceof StorageFailedException) {
-            return Kind.KIND_STORAGE;
-        }
-        if (cause instanceof OtherClusterException) {
-            return Kind.KIND_CLUSTER;
-        }
-        if (cause instanceof WriteIdException) {
-            return Kind.KIND_WRITE_ID;
-        }
-        if (cause instanceof CancellationException) {
-            return Kind.KIND_ABORTED;
-        }
-        if (cause instanceof SecurityException) {
-            return Kind.KIND_PERMISSION;
-        }
-        if (cause instanceof IllegalArgumentException) {
-            return Kind.KIND_ARGUMENT;
-        }
-        return cause instanceof UnavailableException || cause instanceof IllegalStateException
-                ? Kind.KIND_CLOSED
-                : Kind.KIND_DEFECT;
+        return KINDS.stream()
+                .filter(row -> row.getKey().isInstance(cause))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(Kind.KIND_DEFECT);
     }
 
     private static Failure quorum(Failure.Builder failure, QuorumException quorum) {

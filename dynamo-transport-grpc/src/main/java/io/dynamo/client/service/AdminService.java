@@ -164,13 +164,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     private static <T, A> void answerLater(
             StreamObserver<A> answer, CompletionStage<T> result, Function<T, A> response) {
-        var unused = result.whenComplete((done, failure) -> {
-            if (failure == null) {
-                answer.onNext(response.apply(done));
-                answer.onCompleted();
-            } else {
-                answer.onError(ErrorMapper.ofRead(failure));
-            }
-        });
+        var unused =
+                result.thenApply(response).whenComplete((done, failure) -> RemoteServices.reply(answer, done, failure));
     }
 }

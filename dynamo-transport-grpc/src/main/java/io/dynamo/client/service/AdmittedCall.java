@@ -18,7 +18,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -128,20 +127,11 @@ abstract class AdmittedCall implements Admission.Call {
     final <T> CompletionStage<T> part(Supplier<CompletionStage<T>> work) {
         long startNanos = admission.nowNanos();
         admission.enterPart();
-        return attempt(work).whenComplete((done, failure) -> end(startNanos, failure));
+        return Failures.attempt(work).whenComplete((done, failure) -> end(startNanos, failure));
     }
 
     private void end(long startNanos, @Nullable Throwable failure) {
         admission.ended(admission.nowNanos() - startNanos > leftNanos / 4 * quorums
                 || failure != null && Failures.unwrap(failure) instanceof OverloadedException);
-    }
-
-    /** Reports an exception of the work as a failed stage. */
-    static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> work) {
-        try {
-            return work.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 }

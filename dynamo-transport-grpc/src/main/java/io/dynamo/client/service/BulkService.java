@@ -11,7 +11,6 @@ import io.dynamo.client.proto.BulkRequest;
 import io.dynamo.client.proto.BulkRequest.Entry;
 import io.dynamo.client.proto.BulkResponse;
 import io.dynamo.client.proto.BulkResponse.Result;
-import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ByteStore;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -33,8 +32,7 @@ record BulkService(RemoteServices services) {
             return;
         }
         services.admit(request, 0, answer, call -> {
-            ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions read =
                     OptionMapper.options(Verb.GET, request.getRead()).build();
             var response = BulkResponse.newBuilder().setRing(services.node().ringDigest());

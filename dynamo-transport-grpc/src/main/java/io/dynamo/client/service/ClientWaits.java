@@ -3,10 +3,11 @@ package io.dynamo.client.service;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
 import io.dynamo.api.OverloadedException;
-import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.WaitRequest;
 import io.dynamo.client.proto.WaitResponse;
+import io.dynamo.internal.Failures;
+import io.dynamo.proto.Mode;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
@@ -53,8 +54,7 @@ final class ClientWaits {
             answer.onError(ErrorMapper.ofRead(new OverloadedException(refusal, Duration.ofMillis(MILLIS_DEFAULT))));
             return;
         }
-        CompletableFuture<Context> wait =
-                AdmittedCall.attempt(() -> await(request)).toCompletableFuture();
+        CompletableFuture<Context> wait = Failures.attempt(() -> await(request));
         if (answer instanceof CallsService.Streamed<?> streamed) {
             streamed.work = wait;
         } else {
@@ -74,7 +74,7 @@ final class ClientWaits {
             throw new IllegalArgumentException("timeout_millis = " + millis + "; allowed: 1 to " + MILLIS_MAX);
         }
         Context seen = Context.ofBytes(request.getContext().toByteArray());
-        return services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED)
+        return services.store(request.getCluster(), request.getStore(), Mode.MODE_UNSPECIFIED)
                 .awaitChange(request.getKey(), seen, TimeUnit.MILLISECONDS.toNanos(millis));
     }
 

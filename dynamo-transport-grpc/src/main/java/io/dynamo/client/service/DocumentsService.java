@@ -6,7 +6,6 @@ import io.dynamo.api.Plugins;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.ValueException;
-import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.mapping.OptionMapper;
 import io.dynamo.client.proto.DeleteDocumentRequest;
@@ -20,6 +19,7 @@ import io.dynamo.client.proto.PatchResponse;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.Failures;
 import io.dynamo.internal.Remains;
+import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Siblings;
 import io.dynamo.spi.ClientService;
@@ -72,7 +72,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
     public void get(GetDocumentRequest request, StreamObserver<GetDocumentResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             // Without a mode, so that a read defines no store.
-            ByteStore store = services.store(request.getCluster(), request.getStore(), StoreMode.UNDECIDED);
+            ByteStore store = services.store(request.getCluster(), request.getStore(), Mode.MODE_UNSPECIFIED);
             RequestOptions options =
                     OptionMapper.options(Verb.GET, request.getOptions()).build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
@@ -133,7 +133,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
 
     private Option[] options(AdmittedCall call, String cluster, String store, WriteOptions wanted) {
         Option given = RequestOptions.asOption(options -> OptionMapper.fill(options, wanted));
-        long timeoutNanos = services.store(cluster, store, StoreMode.SIBLINGS)
+        long timeoutNanos = services.store(cluster, store, Mode.MODE_SIBLINGS)
                 .timeoutNanos(RequestOptions.of(Verb.UPDATE, given), true);
         return new Option[] {given, Option.timeoutAtMost(Duration.ofNanos(call.leftNanos(timeoutNanos)))};
     }

@@ -25,7 +25,7 @@ import io.dynamo.client.proto.WaitResponse;
 import io.dynamo.client.proto.WriteName;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.client.proto.WriteResponse;
-import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.Failures;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ByteStore.Attempt;
 import io.dynamo.spi.ByteStore.Write;
@@ -53,8 +53,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     @Override
     public void open(OpenRequest request, StreamObserver<OpenResponse> answer) {
         services.admit(request, 0, answer, call -> {
-            ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             return CompletableFuture.completedFuture(
                     OpenResponse.newBuilder().setGeneration(store.generation()).build());
         });
@@ -64,8 +63,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void get(GetRequest request, StreamObserver<GetResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options =
                     OptionMapper.options(Verb.GET, request.getOptions()).build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, false));
@@ -89,8 +87,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void keys(KeysRequest request, StreamObserver<KeysResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options =
                     OptionMapper.options(Verb.KEYS, request.getOptions()).build();
             return store.keys(
@@ -109,8 +106,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
     public void scan(ScanRequest request, StreamObserver<ScanResponse> answer) {
         services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
             ClientService node = services.node(request.getCluster());
-            ByteStore store =
-                    services.store(request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode()));
+            ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions.Builder given = OptionMapper.options(Verb.SCAN, request.getOptions());
             if (!request.getAfter().isEmpty()) {
                 given.after(request.getAfter());
@@ -131,8 +127,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.store(
-                                request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode())),
+                        services.store(request.getCluster(), request.getStore(), request.getMode()),
                         request.getKey(),
                         new Content(request.getValue().toByteArray(), null),
                         request.getSeen(),
@@ -149,8 +144,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer,
                 (call, name) -> write(
                         call,
-                        services.store(
-                                request.getCluster(), request.getStore(), MembershipMapper.mode(request.getMode())),
+                        services.store(request.getCluster(), request.getStore(), request.getMode()),
                         request.getKey(),
                         new Content(null, ApiMapper.remains(request.getRemains())),
                         request.getSeen(),
@@ -203,7 +197,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
         admission.offer(new AdmittedCall(admission, services.loop(), request, options.getTimeoutMillis(), answer) {
             @Override
             CompletionStage<?> serve() {
-                return attempt(() -> work.apply(this, new Name(name, given.hasId())))
+                return Failures.attempt(() -> work.apply(this, new Name(name, given.hasId())))
                         .whenComplete((result, failure) -> {
                             if (failure == null) {
                                 answer(answer, name, result);

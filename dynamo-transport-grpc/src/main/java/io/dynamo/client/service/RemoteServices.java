@@ -3,9 +3,11 @@ package io.dynamo.client.service;
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.Health;
-import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.mapping.ErrorMapper.OtherClusterException;
+import io.dynamo.internal.Failures;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
 import io.dynamo.spi.ClientService;
 import io.grpc.ServerServiceDefinition;
@@ -103,8 +105,8 @@ public final class RemoteServices {
     }
 
     /** Opens a store of the node. Its requests complete on the event loop that answers the client. */
-    ByteStore store(String cluster, String name, StoreMode mode) {
-        return node(cluster).store(name, mode, loop);
+    ByteStore store(String cluster, String name, Mode mode) {
+        return node(cluster).store(name, MembershipMapper.mode(mode), loop);
     }
 
     /**
@@ -129,7 +131,8 @@ public final class RemoteServices {
         admission.offer(new AdmittedCall(admission, loop, request, timeoutMillis, answer) {
             @Override
             CompletionStage<?> serve() {
-                return attempt(() -> work.apply(this)).whenComplete((done, failure) -> reply(answer, done, failure));
+                return Failures.attempt(() -> work.apply(this))
+                        .whenComplete((done, failure) -> reply(answer, done, failure));
             }
 
             @Override

@@ -5,7 +5,6 @@ import io.dynamo.spi.Address;
 import io.dynamo.spi.TransportProvider.Identity;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
-import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -89,12 +88,8 @@ final class Dialer {
     /** Returns why the node that answered must not get frames, or null if it is the member that it claims to be. */
     @Nullable
     String refusal(Metadata headers, Attributes connection) {
-        String refusal = FrameStreamService.refusal(headers, identity);
-        String node = FrameStreamService.nodeId(headers);
-        if (refusal == null && settings.tls().enabled()) {
-            refusal = PeerCertificate.refusal(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION), node);
-        }
-        return refusal;
+        return FrameStreamService.refusal(
+                headers, identity, connection, settings.tls().enabled());
     }
 
     Identity identity() {

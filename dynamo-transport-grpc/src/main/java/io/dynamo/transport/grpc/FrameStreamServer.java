@@ -11,7 +11,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
@@ -42,7 +41,7 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
 
     @Override
     public ServerCall.Listener<FrameBatch> startCall(ServerCall<FrameBatch, Accepted> call, Metadata headers) {
-        String refusal = refusal(call, headers);
+        String refusal = FrameStreamService.refusal(headers, identity, call.getAttributes(), verifyCertificates);
         if (refusal != null) {
             refuse(call, FrameStreamService.nodeId(headers), refusal);
             return new ServerCall.Listener<>() {};
@@ -56,15 +55,6 @@ final class FrameStreamServer implements ServerCallHandler<FrameBatch, Accepted>
 
     void close() {
         closed = true;
-    }
-
-    private @Nullable String refusal(ServerCall<FrameBatch, Accepted> call, Metadata headers) {
-        String refusal = FrameStreamService.refusal(headers, identity);
-        String node = FrameStreamService.nodeId(headers);
-        if (refusal == null && verifyCertificates) {
-            refusal = PeerCertificate.refusal(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), node);
-        }
-        return refusal;
     }
 
     private void refuse(ServerCall<FrameBatch, Accepted> call, String node, String refusal) {

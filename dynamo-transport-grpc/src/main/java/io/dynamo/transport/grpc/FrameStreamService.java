@@ -5,6 +5,8 @@ import io.dynamo.transport.frames.FrameBatch;
 import io.dynamo.transport.frames.FrameBatchMarshaller;
 import io.dynamo.transport.grpc.proto.Accepted;
 import io.dynamo.transport.grpc.proto.PipeGrpc;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -56,8 +58,8 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
         return headers;
     }
 
-    /** Returns why a node with these headers must be refused, or null if it belongs to this cluster. */
-    static @Nullable String refusal(Metadata headers, Identity own) {
+    /** Returns why a node with these headers must be refused, or null if it is the member that it claims to be. */
+    static @Nullable String refusal(Metadata headers, Identity own, Attributes connection, boolean usesTls) {
         String version = headers.get(VERSION);
         String cluster = text(headers.get(CLUSTER));
         if (version == null || cluster == null || headers.get(NODE) == null) {
@@ -71,7 +73,9 @@ record FrameStreamService(MethodDescriptor<FrameBatch, Accepted> frames, Service
             return "it belongs to cluster \"" + sanitize(cluster) + "\", node " + own.node() + " to cluster \""
                     + own.cluster() + "\"";
         }
-        return null;
+        return usesTls
+                ? PeerCertificate.refusal(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION), nodeId(headers))
+                : null;
     }
 
     /** Returns the node id in the headers, as it was sent; empty if there is none. */

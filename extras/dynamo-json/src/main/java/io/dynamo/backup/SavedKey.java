@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One key with its siblings: a line of a backup. */
@@ -34,12 +35,7 @@ record SavedKey(String store, String key, List<Value> values) {
         Instant end = values.isEmpty() ? null : end(values);
         List<Value> live = end == null || end.isAfter(now) ? values : List.of();
         return new SavedKey(
-                store,
-                key,
-                live.stream()
-                        .map(value -> new Value(value.bytes, end))
-                        .distinct()
-                        .toList());
+                store, key, values(live.stream().map(value -> value.bytes().array()), end));
     }
 
     /**
@@ -48,17 +44,14 @@ record SavedKey(String store, String key, List<Value> values) {
      */
     static SavedKey of(String store, Entry<byte[]> entry, RestoreLimits limits) {
         List<Value> values = values(entry.read());
-        Instant end = end(values);
+        Instant end = entry.read().expiresAt().orElse(null);
         if (values.size() > 1) {
             values = DocumentRestore.merge(values)
                     .map(merged -> List.of(new Value(ByteBuffer.wrap(Document.CODEC.encode(merged)), end)))
                     .orElse(values);
         }
         if (values.stream().anyMatch(value -> value.bytes.capacity() > limits.valueBytes())) {
-            values = Remains.asSiblings(entry.read())
-                    .map(bytes -> new Value(ByteBuffer.wrap(bytes), end))
-                    .distinct()
-                    .toList();
+            values = values(Remains.asSiblings(entry.read()), end);
         }
         return new SavedKey(store, entry.key(), values);
     }
@@ -97,8 +90,11 @@ record SavedKey(String store, String key, List<Value> values) {
     }
 
     static List<Value> values(ReadResult<byte[]> read) {
-        return read.siblings().stream()
-                .map(bytes -> new Value(ByteBuffer.wrap(bytes), read.expiresAt().orElse(null)))
+        return values(read.siblings().stream(), read.expiresAt().orElse(null));
+    }
+
+    private static List<Value> values(Stream<byte[]> siblings, @Nullable Instant end) {
+        return siblings.map(bytes -> new Value(ByteBuffer.wrap(bytes), end))
                 .distinct()
                 .toList();
     }

@@ -224,7 +224,8 @@ class DiskLossRecoveryTest {
             assertThat(cluster.network.sent(HandshakeResponse.class))
                     .filteredOn(sent -> sent.from().equals("b"))
                     .isNotEmpty()
-                    .noneMatch(sent -> ((HandshakeResponse) sent.message()).accepted());
+                    .noneMatch(sent ->
+                            ((HandshakeResponse) sent.message()).verdict().accepted());
             cluster.engine("b").releaseWrites();
             cluster.time.run(TestCluster.SECOND);
             assertThat(recoveryProgress(cluster, "a").map(RecoveryProgress::getPartitions))

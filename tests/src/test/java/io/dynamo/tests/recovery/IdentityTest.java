@@ -143,7 +143,7 @@ class IdentityTest {
             cluster.changeEngine("a", old);
             cluster.start("a");
             cluster.time.run(Duration.ofSeconds(2));
-            Sent fatal = lastAnswer(cluster, "a", HandshakeResponse::fatal);
+            Sent fatal = lastAnswer(cluster, "a", answer -> answer.verdict().fatal());
             cluster.kill("a");
             cluster.changeEngine("a", present);
             cluster.start("a");
@@ -161,7 +161,7 @@ class IdentityTest {
     void anyAnswer_toAnEarlierIncarnation_isIgnored() {
         try (TestCluster cluster = TestCluster.of(2)) {
             cluster.time.run(Duration.ofSeconds(2));
-            Sent accepted = lastAnswer(cluster, "a", HandshakeResponse::accepted);
+            Sent accepted = lastAnswer(cluster, "a", answer -> answer.verdict().accepted());
             cluster.kill("a");
             cluster.network.lose(message -> message.touches("b"));
             cluster.start("a");
@@ -179,7 +179,7 @@ class IdentityTest {
             cluster.kill("a");
             cluster.start("a", "limits.value", "2MiB");
             cluster.time.run(Duration.ofSeconds(2));
-            Sent refusal = lastAnswer(cluster, "a", answer -> !answer.accepted());
+            Sent refusal = lastAnswer(cluster, "a", answer -> !answer.verdict().accepted());
             cluster.restart("a");
 
             cluster.network.repeat(refusal);
@@ -210,7 +210,7 @@ class IdentityTest {
     @Test
     void lateAnswerToAnOlderHeartbeat_keepsTheCurrentLink() {
         try (TestCluster cluster = TestCluster.of(2)) {
-            Sent old = lastAnswer(cluster, "a", HandshakeResponse::accepted);
+            Sent old = lastAnswer(cluster, "a", answer -> answer.verdict().accepted());
             cluster.restart("b");
 
             cluster.network.repeat(old);

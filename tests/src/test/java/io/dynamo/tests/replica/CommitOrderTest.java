@@ -9,6 +9,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.Durability;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CommitOrderTest {
 
     private static final StoredKey KEY = StoredKey.of("notes", "key".getBytes(StandardCharsets.UTF_8), 1);
-    private static final RecordPolicy KEEPING = new RecordPolicy(Durability.SYNC, false);
+    private static final RecordPolicy KEEPING = new RecordPolicy(Durability.SYNC, false, Truncation.OFF, false, 0);
 
     private final TestEngine engine = new TestEngine();
     private final Replica replica = TestReplica.on(engine);

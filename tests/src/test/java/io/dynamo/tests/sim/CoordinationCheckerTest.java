@@ -127,7 +127,17 @@ class CoordinationCheckerTest {
                 new CoordinatePutRequest(
                         "things",
                         new byte[] {1},
-                        new WriteCommand(WRITE, CausalContext.EMPTY, true, 0, new byte[] {2}, Expiry.NEVER, earlier),
+                        new WriteCommand(
+                                WRITE,
+                                CausalContext.EMPTY,
+                                true,
+                                0,
+                                new byte[] {2},
+                                Expiry.NEVER,
+                                earlier,
+                                false,
+                                0,
+                                null),
                         new CoordinatePutRequest.Acks(2, 0, 0)),
                 "k");
     }

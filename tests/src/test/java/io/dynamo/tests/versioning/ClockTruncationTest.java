@@ -17,6 +17,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.spi.Durability;
@@ -280,7 +281,7 @@ class ClockTruncationTest {
         Replica replica = TestReplica.on(new TestEngine());
         CausalContext seen = CausalContext.of(List.of(new Dot(new Actor(1, 2, 3), 4)), List.of());
         VersionSet incoming = VersionSet.of(seen, List.of());
-        RecordPolicy off = new RecordPolicy(Durability.SYNC, false);
+        RecordPolicy off = new RecordPolicy(Durability.SYNC, false, Truncation.OFF, false, 0);
         RecordPolicy on = new RecordPolicy(Durability.SYNC, false, 10, false, 0);
         StoredKey key = StoredKey.of("notes", new byte[] {1}, 1);
 

@@ -20,6 +20,7 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.storage.MemoryStorageProvider;
 import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.Truncation;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.internal.SystemRuntime;
 import io.dynamo.spi.ByteStore.Attempt;
@@ -106,7 +107,7 @@ public class ReplicaWriteBenchmark {
                 OwnedKeys.ALL,
                 RecordCache.forLanes(engine, 64 << 20, false).get(),
                 actor -> "");
-        LaneData.of(node, replica, new HintQuota(0), new PurgePolicy(Long.MAX_VALUE, false, 0));
+        LaneData.of(node, replica, new HintQuota(0), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
         lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new IllegalStateException(failure);
         });
@@ -132,8 +133,11 @@ public class ReplicaWriteBenchmark {
                 0,
                 Samples.VALUE,
                 Expiry.NEVER,
-                Attempt.ANONYMOUS);
-        RecordPolicy policy = new RecordPolicy(durability, true);
+                Attempt.ANONYMOUS,
+                false,
+                0,
+                null);
+        RecordPolicy policy = new RecordPolicy(durability, true, Truncation.OFF, false, 0);
         lane.executeOwn(() -> replica.mint(key, mint, policy, ReplicaRole.OWNER, failure -> done.countDown()));
         done.await();
     }

@@ -175,14 +175,10 @@ public final class Members {
 
     private boolean isOwner(ClusterState state, String id, StoredKey key) {
         Member member = state.member(id);
+        int configured = cluster.profile.shape().n();
         return member != null
                 && member.standing() != Standing.REMOVED
-                && state.ownedBy(
-                                id,
-                                placement -> n(
-                                        placement,
-                                        key.store(),
-                                        cluster.profile.shape().n()))
+                && state.ownedBy(id, placement -> n(placement, key.store(), configured))
                         .get(key.partition());
     }
 

@@ -30,8 +30,6 @@ public final class SimulatedMachine {
     public int wipes;
     public long wipedNanos;
     public int bufferedMost;
-    // The disk was replaced by an older state.
-    public boolean showsOlder;
     // The node started from an old copy of its disk, and no other member has accepted it yet.
     boolean isOpening;
     // The node starts with storage.accept-snapshot.

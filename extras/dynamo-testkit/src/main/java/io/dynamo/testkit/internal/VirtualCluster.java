@@ -253,7 +253,6 @@ public final class VirtualCluster {
 
     public void wipe(String id) {
         lose(id, VirtualDisk::wipe);
-        machine(id).showsOlder = false;
     }
 
     private void lose(String id, Consumer<VirtualDisk> how) {
@@ -267,7 +266,6 @@ public final class VirtualCluster {
     /** Cuts the power of a node and returns its disk to the remembered state. */
     public void goBack(String id) {
         lose(id, VirtualDisk::goBack);
-        machine(id).showsOlder = true;
     }
 
     public void keepCopy(String id) {
@@ -277,7 +275,6 @@ public final class VirtualCluster {
     public void putBackCopy(String id) {
         lose(id, VirtualDisk::putBackCopy);
         machine(id).isOpening = true;
-        machine(id).showsOlder = true;
     }
 
     public void acceptSnapshot(String id, boolean accepts) {
