@@ -12,6 +12,9 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.Health;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,6 +88,23 @@ class ClockSkewTest {
         cluster.run(Duration.ofSeconds(10));
 
         assertThat(states).containsExactly(List.of(), List.of("old"));
+    }
+
+    @Test
+    void wrongClock_isLoggedOnce_byItsNodeAlone() {
+        start(3);
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            cluster.jumpClock("b", HOUR);
+            cluster.run(HEARTBEATS);
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("its clock is")
+                .containsPattern("WARN.*node b: its clock is \\d+ ms ahead of .*clock.skew-max = 30000 ms");
     }
 
     @Test
