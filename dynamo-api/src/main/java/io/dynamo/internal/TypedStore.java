@@ -5,6 +5,7 @@ import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteResult;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
@@ -190,7 +191,7 @@ final class TypedStore<V> implements Store<V> {
 
     /**
      * Sends a put or a delete. If a delete's stamp is below the floor, reads the current floor and stamps the delete
-     * again (ADR 0046).
+     * again (ADR 0046). If an id that the caller does not know is refused, tries once more with a new one (ADR 0029).
      */
     private Step<WriteResult> send(
             Operation<WriteResult> operation,
@@ -199,21 +200,31 @@ final class TypedStore<V> implements Store<V> {
             Context context,
             long leftNanos) {
         Siblings read = context instanceof DocumentContext seen ? seen.read : null;
-        Write write = operation.named(encoded, read == null ? context : read.context(), value instanceof DocumentValue);
+        Supplier<Write> named =
+                () -> operation.named(encoded, read == null ? context : read.context(), value instanceof DocumentValue);
         if (value != null || read == null) {
-            return Operation.sendOnce(operation, write, leftNanos);
+            return operation.send(named.get(), leftNanos, Step.Done::new, failure -> {
+                if (operation.options.id() != null || !mayRenew(operation, failure)) {
+                    throw failure;
+                }
+                return Operation.sendOnce(operation, named.get(), operation.leftNanos());
+            });
         }
         return operation.send(
-                clearing(operation, write, read, read.floorMillis()), leftNanos, Step.Done::new, failure -> {
-                    long halfNanos = operation.leftNanos() / 2;
-                    if (!(failure instanceof WriteIdException) || operation.unconfirmed != null || halfNanos <= 0) {
+                clearing(operation, named.get(), read, read.floorMillis()), leftNanos, Step.Done::new, failure -> {
+                    if (!mayRenew(operation, failure)) {
                         throw failure;
                     }
+                    long halfNanos = operation.leftNanos() / 2;
                     return Step.await(
                             bytes.get(operation.key, operation.options, halfNanos),
                             now -> Operation.sendOnce(
-                                    operation, clearing(operation, write, read, now.floorMillis()), halfNanos));
+                                    operation, clearing(operation, named.get(), read, now.floorMillis()), halfNanos));
                 });
+    }
+
+    private static boolean mayRenew(Operation<?> operation, DynamoException failure) {
+        return failure instanceof WriteIdException && operation.unconfirmed == null && operation.leftNanos() > 0;
     }
 
     /** Makes a delete clear the documents that its context has seen (ADR 0045). */

@@ -389,7 +389,7 @@ final class Update<V> extends QueuedOperation<Optional<V>> {
 
     private boolean isRetryable(DynamoException failure) {
         return failure instanceof QuorumException
-                || failure instanceof WriteIdException && sinceMillis != 0 && unconfirmed == null
+                || failure instanceof WriteIdException && unconfirmed == null
                 || failure instanceof OverloadedException
                 || failure instanceof UnavailableException && !stores.isClosed;
     }

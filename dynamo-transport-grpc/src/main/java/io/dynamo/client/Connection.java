@@ -129,13 +129,15 @@ final class Connection {
             return CompletableFuture.failedFuture(
                     repeated && operation.id() != null ? Failures.asUnknown(operation.id(), refusal) : refusal);
         }
+        // A refused id is reported once the time is known again, so that the next id is valid.
+        long reportByNanos = System.nanoTime() + operation.timeout().toNanos() / 4;
         return new FailoverCall<>(operation, calls, route, ring.local(), repeated)
                 .start()
-                .whenComplete((answered, failure) -> {
-                    if (failure instanceof WriteIdException) {
-                        ring.askTime();
-                    }
-                })
+                .exceptionallyCompose(failure -> failure instanceof WriteIdException
+                        ? ring.askTime()
+                                .completeOnTimeout(null, reportByNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                                .thenCompose(asked -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure))
                 .thenApply(answered -> {
                     ring.heard(ringOf.applyAsLong(answered.answer()), answered.by());
                     return answered.answer();

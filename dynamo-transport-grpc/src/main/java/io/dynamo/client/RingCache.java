@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +62,9 @@ final class RingCache {
     private volatile Map<String, Integer> replicas = Map.of();
     private final ClusterClock clock = new ClusterClock();
     private volatile long askedNanos;
-    private volatile long askedTimeNanos = System.nanoTime() - PAUSE_NANOS;
+    // Both are guarded by this.
+    private long askedTimeNanos = System.nanoTime() - PAUSE_NANOS;
+    private CompletableFuture<Void> timeAnswered = CompletableFuture.completedFuture(null);
 
     RingCache(ClientSettings settings, Channels channels) {
         this.settings = settings;
@@ -191,32 +194,40 @@ final class RingCache {
     }
 
     /**
-     * Asks all nodes for their time, after they have refused the id of a write. The clock of this process may have
-     * jumped, which invalidates the known offsets.
+     * Asks all nodes for their time, after they have refused the id of a write. Their clocks or that of this
+     * process may have jumped, which invalidates the known offsets.
+     *
+     * @return a future that completes when each node has answered or failed
      */
-    void askTime() {
+    synchronized CompletableFuture<Void> askTime() {
         if (System.nanoTime() - askedTimeNanos >= PAUSE_NANOS) {
             askedTimeNanos = System.nanoTime();
             ClientRing known = known();
-            known.members().forEach(node -> fetchLater(node, known, () -> {}));
+            timeAnswered = CompletableFuture.allOf(known.members().stream()
+                    .map(node -> fetchLater(node, known))
+                    .toArray(CompletableFuture<?>[]::new));
         }
+        return timeAnswered.copy();
     }
 
     /** Checks whether silent nodes answer again, so that no request has to wait to find out. */
     void probe() {
         ClientRing known = known();
-        known.members().stream().filter(channels::claimProbe).forEach(node -> fetchLater(node, known, () -> {}));
+        known.members().stream().filter(channels::claimProbe).forEach(node -> {
+            var unused = fetchLater(node, known);
+        });
     }
 
     private void ask(Address node, ClientRing known) {
         if (asking.compareAndSet(false, true)) {
             askedNanos = System.nanoTime();
-            fetchLater(node, known, () -> asking.set(false));
+            var unused = fetchLater(node, known).thenRun(() -> asking.set(false));
         }
     }
 
-    /** Fetches the ring without waiting for it. */
-    private void fetchLater(Address node, ClientRing known, Runnable ended) {
+    /** Fetches the ring without waiting for it. The future completes normally even if the node fails. */
+    private CompletableFuture<Void> fetchLater(Address node, ClientRing known) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         StreamObserver<RingResponse> answer = new StreamObserver<>() {
             @Override
             public void onNext(RingResponse response) {
@@ -226,13 +237,13 @@ final class RingCache {
 
             @Override
             public void onError(Throwable thrown) {
-                ended.run();
+                ended.complete(null);
                 LOG.debug("no ring from {}", node, thrown);
             }
 
             @Override
             public void onCompleted() {
-                ended.run();
+                ended.complete(null);
             }
         };
         try {
@@ -246,6 +257,7 @@ final class RingCache {
         } catch (RuntimeException e) {
             answer.onError(e);
         }
+        return ended;
     }
 
     private void take(Address from, RingResponse response) {

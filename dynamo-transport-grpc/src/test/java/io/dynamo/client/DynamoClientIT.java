@@ -44,7 +44,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -118,7 +117,7 @@ class DynamoClientIT {
     }
 
     @Test
-    void clockJump_refusesWritesOnlyBriefly() {
+    void clockJump_refusesNoWrite() {
         try (DynamoClient caller = DynamoClient.connect(nodes.seed("a"))) {
             Store<String> store = caller.store("clocks", Codec.utf8(), Reconciler.siblings());
             // As if this process had been ten minutes behind when the nodes reported their time.
@@ -131,13 +130,9 @@ class DynamoClientIT {
                                 0);
             }
 
-            assertThatThrownBy(() -> store.put("k", "one", Context.none())).hasMessageContaining("write id");
+            store.put("k", "one", Context.none());
 
-            // Sooner than the periodic fetch of the ring.
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(5))
-                    .ignoreExceptions()
-                    .until(() -> store.put("k", "one", Context.none()) != null);
+            assertThat(store.get("k").siblings()).containsExactly("one");
         }
     }
 

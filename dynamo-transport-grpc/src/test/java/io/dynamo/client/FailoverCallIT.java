@@ -15,6 +15,7 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.client.ScriptedNode.Answer;
 import io.dynamo.client.mapping.ApiMapper;
 import io.dynamo.client.proto.BulkRequest;
@@ -359,6 +360,29 @@ class FailoverCallIT {
                 DynamoClient.connect("127.0.0.1:" + nodes.get(0).port())) {
             fresh.store("s", Codec.utf8(), Reconciler.siblings()).put("k", "v", Context.none());
         }
+    }
+
+    @Test
+    void put_afterAllClocksHaveJumped_isSentAgainWithANewId() {
+        nodes.forEach(node -> node.setClock(Duration.ofHours(1)));
+        store().put("k", "v", Context.none());
+        assertThat(nodes.stream().mapToInt(ScriptedNode::asked).sum()).isOne();
+    }
+
+    @Test
+    void update_afterAllClocksHaveJumped_runsAgainWithANewId() {
+        nodes.forEach(node -> node.setClock(Duration.ofHours(-1)));
+        assertThat(store().update("k", old -> old.map(value -> value + "+"))).contains("v+");
+    }
+
+    @Test
+    void refusedId_ofAWriteThatMayHaveBeenApplied_isNotRenewed() {
+        nodes.get(0).answerOnce(Answer.UNKNOWN);
+        nodes.subList(1, 3).forEach(node -> node.setClock(Duration.ofHours(1)));
+        assertThatThrownBy(() -> store().put("k", "v", Context.none()))
+                .isInstanceOf(WriteIdException.class)
+                .hasFieldOrPropertyWithValue("outcome", Outcome.UNKNOWN);
+        assertThat(nodes).allMatch(node -> node.puts().size() == 1);
     }
 
     @Test

@@ -80,20 +80,20 @@ class ClockJumpIT {
                 MixedLoad mixed = new MixedLoad(client)) {
             JUMPS.forEach(ahead -> jumpAndReturn(ahead, "a", "b"));
 
-            mixed.assertAllWasRight(0.01);
+            mixed.assertAllWasRight();
         }
 
         load.assertRefusedAtMost(0);
     }
 
-    /** A remote client learns the new time when its write id is refused. */
+    /** A remote client learns the new time when its write id is refused, and sends the write again. */
     @Test
     void allClocks_jump_nothingIsLost() {
         try (DynamoClient client = DynamoClient.connect(cluster.address("a"));
                 MixedLoad mixed = new MixedLoad(client)) {
             JUMPS.forEach(ahead -> jumpAndReturn(ahead, IDS));
 
-            mixed.assertAllWasRight(0.01);
+            mixed.assertAllWasRight();
         }
         load.assertRefusedAtMost(0);
     }

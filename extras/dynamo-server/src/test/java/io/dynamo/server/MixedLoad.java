@@ -89,15 +89,12 @@ final class MixedLoad implements AutoCloseable {
 
     /** Ends the load, and reads every key once more. No read was wrong, and at most 0.1 % of the operations were errors. */
     void assertAllWasRight() {
-        assertAllWasRight(0.001);
-    }
 
-    void assertAllWasRight(double errorShareMax) {
         close();
         keys.forEach(expected -> check(expected, store.get(expected.key()).siblings()));
         System.out.println("mixed load: " + operations + " operations, wrong: " + wrong + ", errors: " + errors);
         assertThat(wrong).isEmpty();
-        assertThat(errors).hasSizeLessThanOrEqualTo((int) (operations * errorShareMax));
+        assertThat(errors).hasSizeLessThanOrEqualTo(operations / 1_000);
     }
 
     @Override
