@@ -1,6 +1,7 @@
 package io.dynamo.tests.sim;
 
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -25,6 +26,7 @@ final class DiskLosses {
     private final Disks disks;
     private final BiConsumer<Long, Runnable> after;
     private final boolean isSynced;
+    private final boolean mayGrow;
     // Nodes that lost their data and have not reported a complete recovery.
     private final Set<String> lost = new TreeSet<>();
     private final int lostMax;
@@ -36,13 +38,22 @@ final class DiskLosses {
         this.disks = checker.disks;
         this.after = after;
         this.isSynced = shape.synced();
+        this.mayGrow = checker.profile().faults().kinds().stream()
+                .anyMatch(kind -> kind == FaultKind.JOIN || kind == FaultKind.REPLACE);
         // In most runs, so few nodes are without data at once that every acknowledged write must survive.
         boolean isBounded = cluster.scheduler().random("atlas of disks").happens(0.8);
         this.lostMax = isBounded ? shape.w() - 1 : cluster.ids().size();
     }
 
     boolean mayLose(String id) {
-        return isSynced && lost.size() + (lost.contains(id) ? 0 : 1) <= lostMax;
+        return isSynced && lost.size() + (lost.contains(id) ? 0 : 1) <= lostMax && !isLastToKnowTheMembers(id);
+    }
+
+    /** Where members change, the seeds of the nodes differ, so they cannot bootstrap a new cluster. */
+    private boolean isLastToKnowTheMembers(String id) {
+        return mayGrow
+                && cluster.members().latest().voters().stream()
+                        .allMatch(voter -> voter.equals(id) || lost.contains(voter));
     }
 
     /** Destroys a node and its disk for good. */

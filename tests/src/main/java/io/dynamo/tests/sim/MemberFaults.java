@@ -58,7 +58,12 @@ final class MemberFaults {
         if (mayLeave(cluster.members().latest(), id) && cluster.ids().size() < NODES_MAX) {
             String successor = cluster.join(cluster.machine(id).member.zone());
             history.happened(cluster.now().toNanos(), "-- " + successor + " replaces " + id);
-            var unused = change(id, state -> mayLeave(state, id) ? state.replace(id, successor) : state);
+            var unused = change(id, state -> {
+                // If the command is late, the successor may have joined and been removed. It never starts again.
+                Member known = state.member(successor);
+                boolean isGone = known != null && known.standing() == Standing.REMOVED;
+                return mayLeave(state, id) && !isGone ? state.replace(id, successor) : state;
+            });
         }
     }
 

@@ -2,14 +2,17 @@ package io.dynamo.testkit.internal;
 
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.config.NodeSettings;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
+import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.spi.Address;
+import io.dynamo.spi.KeySpace;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +107,12 @@ public final class Members {
             return false;
         }
         Member member = latest().member(id);
-        return gone.contains(id) || member != null && member.standing() == Standing.REMOVED;
+        return gone.contains(id) || member != null && hasLeft(member);
+    }
+
+    /** A successor whose replacement was aborted before its first start may still join. */
+    private static boolean hasLeft(Member member) {
+        return member.standing() == Standing.REMOVED && !member.address().equals(ClusterState.NOWHERE);
     }
 
     /** Returns the latest state that any node uses. */
@@ -136,8 +144,7 @@ public final class Members {
             return;
         }
         for (Member member : state.members()) {
-            boolean hasStarted = !member.address().equals(ClusterState.NOWHERE);
-            if (member.standing() == Standing.REMOVED && hasStarted && gone.add(member.id())) {
+            if (hasLeft(member) && gone.add(member.id())) {
                 SimulatedMachine machine = cluster.machine(member.id());
                 machine.stop();
                 machine.disk.syncAll();
@@ -166,10 +173,15 @@ public final class Members {
         return !hasBegun || isOwner(latest(), id, key);
     }
 
-    /** Returns whether a node is an owner both by the latest state and by that of the node that acts. */
+    /**
+     * Returns whether a node is an owner both by the latest state and by that of the node that acts. Its lanes follow a
+     * stored state before it reports that state.
+     */
     public boolean isOwner(String id, StoredKey key, String actor) {
         NodeCore core = cluster.core(actor);
+        byte[] stored = cluster.machine(actor).disk.shown(KeySpace.META, MetaKey.CLUSTER_STATE.bytes());
         return isOwner(id, key)
+                && (!hasBegun || stored == null || isOwner(ClusterStateCodec.decode(stored), id, key))
                 && (!hasBegun || core == null || isOwner(core.membership().state(), id, key));
     }
 
