@@ -21,11 +21,13 @@ public final class ExpiringValues implements CommitParticipant {
     private static final int PAGE = 256;
 
     private final Replica replica;
+    private final StorageEngine engine;
     private final DueQueue queue;
     private final PurgePolicy policy;
 
     public ExpiringValues(Replica replica, StorageEngine engine, PurgePolicy policy) {
         this.replica = replica;
+        this.engine = engine;
         this.queue = new DueQueue(engine, StoredKey.Queue.EXPIRY);
         this.policy = policy;
     }
@@ -58,7 +60,7 @@ public final class ExpiringValues implements CommitParticipant {
 
     private void drop(Due due, long nowMillis) {
         StoredKey key = due.key();
-        StoredRecord record = Tombstones.readable(replica, key);
+        StoredRecord record = Tombstones.readable(replica, engine, key);
         if (record == null) {
             return;
         }

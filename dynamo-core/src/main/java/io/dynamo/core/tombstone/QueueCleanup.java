@@ -34,7 +34,7 @@ public record QueueCleanup(LaneServices services, Set<String> stores, List<Integ
             List<Due> page = queue.due(partitions.get(at), DueQueue.NEVER / 2, after, PAGE);
             page.stream()
                     .filter(due -> stores.contains(due.key().store()))
-                    .filter(due -> Tombstones.readable(replica, due.key()) == StoredRecord.NONE)
+                    .filter(due -> Tombstones.readable(replica, services.engine(), due.key()) == StoredRecord.NONE)
                     .forEach(due -> queue.move(due.key(), due.millis(), DueQueue.NEVER, replica.batch()));
             Due last = page.size() < PAGE ? null : page.get(PAGE - 1);
             int next = last == null ? at + 1 : at;

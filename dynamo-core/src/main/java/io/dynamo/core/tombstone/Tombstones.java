@@ -155,7 +155,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         Map<StoredKey, Candidate> due = new LinkedHashMap<>();
         for (Due one : entries) {
             StoredKey key = one.key();
-            StoredRecord record = readable(replica, key);
+            StoredRecord record = readable(replica, engine, key);
             if (record == null) {
                 continue;
             }
@@ -175,10 +175,16 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         return queue.mayBeDue(partition, nowMillis);
     }
 
-    /** Returns the record of a queue's entry; null if it cannot be read, which must not hold up the entries behind it. */
-    static @Nullable StoredRecord readable(Replica replica, StoredKey key) {
+    /**
+     * Returns the record of a queue's entry; null if the entry is to be skipped and kept. An unreadable record must not
+     * hold up the entries behind it. A former owner that still has the record may become an owner again.
+     */
+    static @Nullable StoredRecord readable(Replica replica, StorageEngine engine, StoredKey key) {
         try {
-            return replica.owns(key) ? replica.look(key) : StoredRecord.NONE;
+            if (replica.owns(key)) {
+                return replica.look(key);
+            }
+            return engine.get(KeySpace.RECORDS, key.bytes()) == null ? StoredRecord.NONE : null;
         } catch (StorageException e) {
             return null;
         }
@@ -230,16 +236,15 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
 
     /**
      * Stores the number in the same way, and deletes the hints of keys for which this node believes it has none. A hint
-     * whose commit failed may still be on disk, and would reappear after a crash.
+     * whose commit failed may still be on disk, and would reappear after a crash. That includes an owner, which
+     * may have stored a hint during a membership change.
      *
      * @param keys the keys without a hint
      * @param done receives null or the failure
      */
     public void sync(int partition, long epoch, List<StoredKey> keys, Consumer<@Nullable StorageException> done) {
         for (StoredKey key : keys) {
-            if (!replica.owns(key)) {
-                replica.batch().writes().delete(KeySpace.HINTS, key.bytes());
-            }
+            replica.batch().writes().delete(KeySpace.HINTS, key.bytes());
         }
         sync(partition, epoch, done);
     }
@@ -250,7 +255,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * @throws StorageException if the storage cannot be read
      */
     public boolean hasHint(StoredKey key) {
-        return !replica.owns(key) && (replica.isStaged(key) || replica.look(key) != StoredRecord.NONE);
+        return !replica.owns(key) && replica.isStaged(key) || replica.hint(key) != StoredRecord.NONE;
     }
 
     /**
