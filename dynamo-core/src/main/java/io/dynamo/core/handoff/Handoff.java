@@ -364,20 +364,23 @@ public final class Handoff {
         if (owners.owns(record.key())) {
             pending.takeOver(record.key(), services.self().id());
         }
+        // Another change may replace the next owners, and their successors copy from current owners only. If none is
+        // left, the hint keeps its removed targets, and so stays here until reads have switched.
+        boolean mustStay = owners.isOrphaned(record.key()) && owners.isListed(record.key());
         List<Peer> targets = new ArrayList<>(record.targets().size());
         for (String id : record.targets()) {
             Peer owner = owners.owner(record.key(), id);
-            if (owner == null || owner.isRemoved() || isNewPlacement && owners.isMoving(record.key())) {
+            if (owner == null || owner.isRemoved() && !mustStay || isNewPlacement && owners.isMoving(record.key())) {
                 // The owners have changed, or soon will: all of them get the hint in the next round.
-                pending.keepFor(record.key(), remaining(record.key()));
+                pending.keepFor(record.key(), mustStay ? owners.ids(record.key()) : remaining(record.key()));
                 return;
             }
-            if (!owner.isSelf()) {
+            if (!owner.isSelf() && !owner.isRemoved()) {
                 targets.add(owner);
             }
         }
         List<Peer> others = isTooOld(record.sinceMillis()) ? othersThan(targets, record.key()) : List.of();
-        if (!others.isEmpty() && !targets.stream().allMatch(this::isReachable)) {
+        if (!mustStay && !others.isEmpty() && !targets.stream().allMatch(this::isReachable)) {
             targets.removeIf(target -> !isReachable(target));
             targets.addAll(others);
             pending.keepFor(record.key(), targets.stream().map(Peer::id).toList());

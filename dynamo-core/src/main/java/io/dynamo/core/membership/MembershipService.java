@@ -518,7 +518,7 @@ public final class MembershipService {
                 .runs()
                 .heard(handshake.directory(), handshake.state().startedMillis());
         directoryHighWaterMarks.update(link.id(), handshake, now);
-        if (!isNew && link.isStored()) {
+        if (!isNew && link.isStored() && !dataLoss.canDecide()) {
             return;
         }
         // HandshakePolicy has accepted this directory: it is the known one, or the first.

@@ -7,6 +7,7 @@ import io.dynamo.core.ring.StoredKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,14 @@ public final class ReplicaLookup implements OwnedKeys {
     /** Returns whether the partition of a key has next owners. */
     public boolean isMoving(StoredKey key) {
         return routing.get().movingList(key.partition()) != null;
+    }
+
+    /** Returns whether all owners that reads of a key ask have been removed. */
+    public boolean isOrphaned(StoredKey key) {
+        RoutingTable table = routing.get();
+        return Stream.of(table.preferenceList(key.partition()))
+                .limit(table.quorum(key.store()).n())
+                .allMatch(Peer::isRemoved);
     }
 
     /** Returns whether this node is on the preference list of a key. A joining or leaving node is on none. */

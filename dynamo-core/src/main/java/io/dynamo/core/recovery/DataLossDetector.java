@@ -45,6 +45,11 @@ public final class DataLossDetector {
                 .toList();
     }
 
+    /** Returns whether it is still unknown if data was lost, although no member is left to wait for, as after a removal. */
+    public boolean canDecide() {
+        return recovery.state() == State.UNKNOWN && notAcceptedBy().isEmpty();
+    }
+
     /**
      * Returns whether a member that accepts this node may be linked. If it reports a loss of data, that must be stored
      * first, as the member may send reads once it is linked.

@@ -27,6 +27,12 @@ final class HandoffBugs {
                     .breaks("HINT", "I1", "I6", "I8")
                     .inProfile("swarm")
                     .failsTest("HandoffTest", "hintWithTwoTargets_isDeletedWhenBothHaveIt"),
+            PlantedBug.named("a hint is deleted when only next owners have it")
+                    .in("Handoff", "owners.isOrphaned(record.key())", "false")
+                    .breaks("I1", "I8")
+                    .inProfile("swarm")
+                    .failsTest(
+                            "OverlappingChangesTest", "writeAfterRemovalOfItsOnlyOwner_survivesAChangeOfTheNextOwner"),
             PlantedBug.named("hints are not delivered after a restart")
                     .in("PendingHandoffs", "hints.mayBeIn(partition);", "")
                     .breaks("HEAL", "I8")
