@@ -47,14 +47,13 @@ public final class ExpiringValues implements CommitParticipant {
      * Drops the next page of a partition's values that have expired at a time.
      *
      * @param after the result of the previous call; null for the first page
-     * @param isMoving whether partitions move; this node then keeps the records of keys that it may own again
      * @return where to continue; null if nothing was due
      * @throws StorageException if the queue cannot be read
      */
     @Nullable
-    Due drop(int partition, long nowMillis, @Nullable Due after, boolean isMoving) {
+    Due drop(int partition, long nowMillis, @Nullable Due after) {
         List<Due> page = queue.due(partition, nowMillis, after, PAGE);
-        page.stream().filter(due -> !isMoving || replica.owns(due.key())).forEach(due -> drop(due, nowMillis));
+        page.forEach(due -> drop(due, nowMillis));
         return page.isEmpty() ? null : page.get(page.size() - 1);
     }
 

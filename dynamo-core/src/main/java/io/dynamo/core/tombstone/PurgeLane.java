@@ -167,11 +167,7 @@ public final class PurgeLane implements PartitionListener {
     private void expire(long nowMillis, int from, @Nullable Due after) {
         for (int partition : partitions.tailSet(from, true)) {
             try {
-                Due last = expiring.drop(
-                        partition,
-                        nowMillis,
-                        partition == from ? after : null,
-                        services.routing().isMoving());
+                Due last = expiring.drop(partition, nowMillis, partition == from ? after : null);
                 if (last != null) {
                     services.replica().whenCommitted(() -> soon(() -> expire(nowMillis, partition, last)));
                     return;

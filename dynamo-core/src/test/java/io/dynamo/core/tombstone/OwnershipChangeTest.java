@@ -47,7 +47,8 @@ class OwnershipChangeTest {
             IncarnationStore.open(runtime, engine, new byte[16]).join());
     private boolean isOwner = true;
     private final Replica replica = new Replica(node, key -> isOwner, RecordCache.last(), actor -> "");
-    private final LaneData data = LaneData.of(node, replica, new HintQuota(1 << 20), new PurgePolicy(60_000, true, 0));
+    private final LaneData data =
+            LaneData.of(node, replica, new HintQuota(1 << 20), new PurgePolicy(60_000, true, 0, store -> false));
     private final Lane lane = new Lane(runtime, replica::commitStaged, failure -> {
         throw new AssertionError(failure);
     });
