@@ -26,12 +26,12 @@ final class MissedWriteChecker {
             FaultKind.ABORT,
             FaultKind.REMOVE);
 
-    private final VirtualCluster cluster;
+    
     private final InvariantChecker checker;
     private final Plan plan;
 
-    MissedWriteChecker(VirtualCluster cluster, InvariantChecker checker, Plan plan) {
-        this.cluster = cluster;
+    MissedWriteChecker( InvariantChecker checker, Plan plan) {
+        
         this.checker = checker;
         this.plan = plan;
     }

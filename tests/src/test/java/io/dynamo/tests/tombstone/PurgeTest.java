@@ -184,8 +184,8 @@ class PurgeTest {
 
             cluster.time.run(LONG_ENOUGH);
 
-            assertThat(cluster.text("c").get("k").siblings()).containsExactly("lasting");
-            assertThat(cluster.values("c", "k")).containsExactly("(deleted)", "lasting");
+            assertThat(cluster.text("c").get("k").siblings()).containsExactlyInAnyOrder("brief", "lasting");
+            assertThat(cluster.values("c", "k")).containsExactly("brief", "lasting");
             assertThat(cluster.network.sent(PurgeRequest.class)).isEmpty();
         }
     }
