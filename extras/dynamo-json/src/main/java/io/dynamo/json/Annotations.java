@@ -1,11 +1,14 @@
 package io.dynamo.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.RecordComponent;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyName;
@@ -49,11 +52,14 @@ class Annotations extends JacksonAnnotationIntrospector {
         return needsName ? JsonTypeInfo.Value.from(Named.class.getAnnotation(JsonTypeInfo.class)) : declared;
     }
 
-    /** Checks each value of a field whose class is neither declared nor stored. */
+    /** Checks each value of a field whose class is neither declared nor stored, or whose text omits a zone or nanoseconds. */
     @Override
     public @Nullable Object findSerializationConverter(MapperConfig<?> config, Annotated element) {
+        boolean isLegacyTime = (Date.class.isAssignableFrom(element.getRawType())
+                        || Calendar.class.isAssignableFrom(element.getRawType()))
+                && _findAnnotation(element, JsonFormat.class) == null;
         if (element instanceof AnnotatedClass
-                || !Jackson.isUntyped(element.getType())
+                || !isLegacyTime && !Jackson.isUntyped(element.getType())
                 || _findAnnotation(element, JsonTypeInfo.class) != null
                 || _findAnnotation(element, JsonSerialize.class) != null) {
             return super.findSerializationConverter(config, element);

@@ -100,7 +100,7 @@ final class Jackson {
     /** Returns an untyped value, or refuses it. Equal text proves nothing here: a record would be read as a map. */
     static Object checkUntyped(String field, JavaType type, Object value) {
         Object read = MAPPER.readValue(MAPPER.writeValueAsString(value), type);
-        checkReadBack(Objects.deepEquals(value, read), field, value, "another class: declare its exact type");
+        checkReadBack(Objects.deepEquals(value, read), field, value, "another value: use a more exact type");
         return value;
     }
 

@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -10,12 +11,16 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TimeZone;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +74,17 @@ class RoundTripTest {
 
     record Money(long cents) {}
 
+    record Dated(
+            Date date,
+            Calendar calendar,
+            @JsonFormat(pattern = "yyyy") Date year) {}
+
+    private static Calendar calendar(String zone) {
+        Calendar calendar = Calendar.getInstance(TimeZone.getTimeZone(zone));
+        calendar.setTimeInMillis(1);
+        return calendar;
+    }
+
     static Stream<Arguments> readable() {
         record Blob(byte[] bytes, byte[] empty, float ratio, double limit, BigDecimal price) {}
         record Typed(Box<Money> box, List<Box<Long>> boxes, Optional<Box<Instant>> time) {}
@@ -81,6 +97,7 @@ class RoundTripTest {
                 Arguments.of(Blob.class, new Blob(new byte[] {-1}, new byte[0], 0.1f, -0.0, new BigDecimal("1.50"))),
                 Arguments.of(byte[].class, new byte[] {1}),
                 Arguments.of(long.class, 5L),
+                Arguments.of(Dated.class, new Dated(new Date(1), calendar("UTC"), new Date(0))),
                 Arguments.of(String.class, "half a pair: \ud83d"),
                 Arguments.of(ZoneId.class, ZoneId.of("Europe/Rome")),
                 Arguments.of(
@@ -114,6 +131,8 @@ class RoundTripTest {
                 Arguments.of(Box.class, new Box<>(5L), "content"),
                 Arguments.of(Box.class, new Box<>(new byte[] {1}), "content"),
                 Arguments.of(List.class, List.of(new Money(1)), "List"),
+                Arguments.of(Dated.class, new Dated(null, calendar("Asia/Tokyo"), null), "calendar"),
+                Arguments.of(Dated.class, new Dated(Timestamp.from(Instant.EPOCH.plusNanos(1)), null, null), "date"),
                 Arguments.of(User.class, new Admin(), "level"),
                 Arguments.of(User.class, new Guest(), "Guest"),
                 Arguments.of(Team.class, new Team(List.of(new Admin())), "level"),
