@@ -106,15 +106,15 @@ record RemoteByteStore(
                 .setMode(mode)
                 .setKey(key)
                 .build();
-        Operation<GetRequest, GetResponse> get = new Operation<>(
-                "get " + store + "/" + key,
-                KeyValueGrpc.getGetMethod(),
-                repeated -> request,
-                null,
-                Duration.ofNanos(leftNanos),
-                !request.getComplete());
+        Operation<GetRequest, GetResponse> get = read(
+                "get " + store + "/" + key, KeyValueGrpc.getGetMethod(), request, leftNanos, !request.getComplete());
         // A complete read waits for every member, whichever node it asks.
         return connection.ask(get, route(key, true, !request.getComplete()), false, GetResponse::getRing);
+    }
+
+    private static <Q, A> Operation<Q, A> read(
+            String name, MethodDescriptor<Q, A> method, Q request, long leftNanos, boolean isHedged) {
+        return new Operation<>(name, method, repeated -> request, null, Duration.ofNanos(leftNanos), isHedged);
     }
 
     private Route route(String key, boolean takesTurns, boolean avoidsSlowNodes) {
@@ -207,13 +207,8 @@ record RemoteByteStore(
                 .setOptions(OptionMapper.read(options))
                 .build();
         // Not hedged: a page of a sparse store may take long.
-        Operation<KeysRequest, KeysResponse> keys = new Operation<>(
-                "keys of " + store,
-                KeyValueGrpc.getKeysMethod(),
-                repeated -> request,
-                null,
-                Duration.ofNanos(leftNanos),
-                false);
+        Operation<KeysRequest, KeysResponse> keys =
+                read("keys of " + store, KeyValueGrpc.getKeysMethod(), request, leftNanos, false);
         return connection
                 .askAny(keys, KeysResponse::getRing)
                 .thenApply(response -> new Page<>(
@@ -233,13 +228,8 @@ record RemoteByteStore(
                 .build();
         // The page of a group is one request to its owners, like a get.
         boolean isGroup = KeyGroups.of(prefix.getBytes(StandardCharsets.UTF_8)) != null;
-        Operation<ScanRequest, ScanResponse> scan = new Operation<>(
-                "scan " + store + "/" + prefix,
-                KeyValueGrpc.getScanMethod(),
-                repeated -> request,
-                null,
-                Duration.ofNanos(leftNanos),
-                isGroup);
+        Operation<ScanRequest, ScanResponse> scan =
+                read("scan " + store + "/" + prefix, KeyValueGrpc.getScanMethod(), request, leftNanos, isGroup);
         return (isGroup
                         ? connection.ask(scan, store, prefix, false, ScanResponse::getRing)
                         : connection.askAny(scan, ScanResponse::getRing))

@@ -2,7 +2,6 @@ package io.dynamo.client.service;
 
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.Health;
-import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.AdminGrpc;
 import io.dynamo.client.proto.HealthRequest;
 import io.dynamo.client.proto.HealthResponse;
@@ -16,6 +15,7 @@ import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.RingRequest;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.client.proto.StatusRequest;
+import io.dynamo.internal.Failures;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.proto.ChangeRequest;
@@ -26,6 +26,7 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.ClientService.Location;
 import io.dynamo.spi.ClientService.RingView;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -113,58 +114,39 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<ClusterStatus> answer) {
-        try {
-            ClientService node = services.node(request.getCluster());
-            answerLater(answer, node.admin().status(), Function.identity());
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofRead(e));
-        }
+        answerLater(request.getCluster(), answer, node -> node.admin().status());
     }
 
     @Override
     public void change(ChangeRequest request, StreamObserver<Membership> answer) {
-        try {
-            ClientService node = services.node(request.getCluster());
+        answerLater(request.getCluster(), answer, node -> {
             ClusterChange change = MembershipMapper.change(request);
             var result =
                     request.getPlan() ? node.admin().plan(change) : node.admin().change(change);
-            answerLater(answer, result, done -> MembershipMapper.message(done, node.ringDigest()));
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofRead(e));
-        }
+            return result.thenApply(done -> MembershipMapper.message(done, node.ringDigest()));
+        });
     }
 
     private <A> void answer(String cluster, StreamObserver<A> answer, Function<ClientService, A> response) {
-        A done;
-        try {
-            done = response.apply(services.node(cluster));
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofRead(e));
-            return;
-        }
-        answer.onNext(done);
-        answer.onCompleted();
+        answerLater(cluster, answer, node -> CompletableFuture.completedFuture(response.apply(node)));
     }
 
     @Override
     public void inspect(InspectRequest request, StreamObserver<InspectResponse> answer) {
-        try {
-            ClientService node = services.node(request.getCluster());
-            answerLater(
-                    answer,
-                    ((Inspection) node.admin()).ask(request.getMember(), request.getRequest()),
-                    done -> InspectResponse.newBuilder()
-                            .setResponse(done)
-                            .setRing(node.ringDigest())
-                            .build());
-        } catch (RuntimeException e) {
-            answer.onError(ErrorMapper.ofRead(e));
-        }
+        answerLater(
+                request.getCluster(),
+                answer,
+                node -> ((Inspection) node.admin())
+                        .ask(request.getMember(), request.getRequest())
+                        .thenApply(done -> InspectResponse.newBuilder()
+                                .setResponse(done)
+                                .setRing(node.ringDigest())
+                                .build()));
     }
 
-    private static <T, A> void answerLater(
-            StreamObserver<A> answer, CompletionStage<T> result, Function<T, A> response) {
-        var unused =
-                result.thenApply(response).whenComplete((done, failure) -> RemoteServices.reply(answer, done, failure));
+    private <A> void answerLater(
+            String cluster, StreamObserver<A> answer, Function<ClientService, CompletionStage<A>> work) {
+        var unused = Failures.attempt(() -> work.apply(services.node(cluster)))
+                .whenComplete((done, failure) -> RemoteServices.reply(answer, done, failure));
     }
 }

@@ -5,6 +5,7 @@ import io.dynamo.api.InvalidContextException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /** Parses and checks the input of requests. */
@@ -47,36 +48,28 @@ public final class Input {
     }
 
     public static Optional<String> text(JsonNode object, String field) {
-        JsonNode value = object.get(field);
-        if (value == null || value.isNull()) {
-            return Optional.empty();
-        }
-        if (!value.isString()) {
-            throw Problem.badInput(field, value.toString(), "a string");
-        }
-        return Optional.of(value.stringValue());
+        return field(object, field, JsonNode::isString, "a string").map(JsonNode::stringValue);
     }
 
     public static Optional<Integer> number(JsonNode object, String field, int min, int max) {
-        JsonNode value = object.get(field);
-        if (value == null || value.isNull()) {
-            return Optional.empty();
-        }
-        if (!value.isInt() || value.intValue() < min || value.intValue() > max) {
-            throw Problem.badInput(field, value.toString(), "a whole number from " + min + " to " + max);
-        }
-        return Optional.of(value.intValue());
+        Predicate<JsonNode> isInRange = value -> value.isInt() && value.intValue() >= min && value.intValue() <= max;
+        return field(object, field, isInRange, "a whole number from " + min + " to " + max)
+                .map(JsonNode::intValue);
     }
 
     public static boolean flag(JsonNode object, String field, boolean defaultValue) {
-        JsonNode value = object.get(field);
-        if (value == null || value.isNull()) {
-            return defaultValue;
+        return field(object, field, JsonNode::isBoolean, "true or false")
+                .map(JsonNode::booleanValue)
+                .orElse(defaultValue);
+    }
+
+    private static Optional<JsonNode> field(
+            JsonNode object, String field, Predicate<JsonNode> isValid, String allowed) {
+        Optional<JsonNode> value = Optional.ofNullable(object.get(field)).filter(given -> !given.isNull());
+        if (value.isPresent() && !isValid.test(value.get())) {
+            throw Problem.badInput(field, value.get().toString(), allowed);
         }
-        if (!value.isBoolean()) {
-            throw Problem.badInput(field, value.toString(), "true or false");
-        }
-        return value.booleanValue();
+        return value;
     }
 
     /** Parses a context token; without one, returns the empty context. */
