@@ -9,7 +9,6 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Trace;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
-import io.dynamo.spi.ByteStore.Sibling;
 import io.dynamo.spi.ByteStore.Siblings;
 import java.time.Instant;
 import java.util.ArrayList;

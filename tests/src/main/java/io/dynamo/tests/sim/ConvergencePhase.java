@@ -108,7 +108,7 @@ final class ConvergencePhase {
         poll(cluster, () -> cluster.scheduler().nowNanos() > cluster.network().latestArrivalNanos(), LONGEST_WAIT);
         checker.checkReplicas();
         cluster.run(checker.expiry.untilQuiet());
-        new MissedWriteChecker( checker, plan).judge();
+        new MissedWriteChecker(checker, plan).judge();
         new AntiEntropyChecker(cluster, checker, plan).judge(healed);
         plan.clientKeys().forEach(this::converge);
         finalReads.run();

@@ -4,7 +4,6 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SimulationProfile;
-import io.dynamo.testkit.internal.VirtualCluster;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -26,12 +25,11 @@ final class MissedWriteChecker {
             FaultKind.ABORT,
             FaultKind.REMOVE);
 
-    
     private final InvariantChecker checker;
     private final Plan plan;
 
-    MissedWriteChecker( InvariantChecker checker, Plan plan) {
-        
+    MissedWriteChecker(InvariantChecker checker, Plan plan) {
+
         this.checker = checker;
         this.plan = plan;
     }
