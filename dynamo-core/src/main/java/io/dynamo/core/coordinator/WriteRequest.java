@@ -413,7 +413,7 @@ final class WriteRequest extends QuorumRequest {
         ReplicaCall call = chosen == null || chosen.isSelf() ? null : quorum.callTo(chosen);
         boolean isOpen = chosen != null && !chosen.isSelf() && (call == null || !call.isOk() || call.isLost());
         // If this node was a fallback, it may have handed the write off by now, which syncs it as well.
-        if (isOpen && coordinator.replica().peek(key).context().contains(minted)) {
+        if (isOpen && mayStillStore(minted)) {
             coordinator
                     .replica()
                     .merge(
@@ -423,6 +423,15 @@ final class WriteRequest extends QuorumRequest {
                             store.policy().synced(),
                             coordinator.owners().role(key),
                             ignored -> {});
+        }
+    }
+
+    private boolean mayStillStore(Dot minted) {
+        try {
+            return coordinator.replica().peek(key).context().contains(minted);
+        } catch (StorageException e) {
+            // The merge reads the record again, and handles a failure.
+            return true;
         }
     }
 
