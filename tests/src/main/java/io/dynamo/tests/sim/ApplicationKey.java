@@ -43,13 +43,14 @@ final class ApplicationKey implements CallChecker.Evidence {
     }
 
     void watch(boolean losesWakeUps) {
-        watcher = new Watcher<>(
+        Watcher<Document> started = new Watcher<>(
                 cluster.scheduler(), "watcher of " + name, losesWakeUps, () -> WatchChecker.open(cluster));
-        watcher.start(Disks.storeOf(name), Document.CODEC, Document.RECONCILER, Disks.keyOf(name), read -> {
+        started.start(Disks.storeOf(name), Document.CODEC, Document.RECONCILER, Disks.keyOf(name), read -> {
             observe();
             watched = content(read.value().orElse(Document.EMPTY));
             calls.notified(watched, cluster.scheduler().nowNanos());
         });
+        watcher = started;
     }
 
     void awaitWatch(Content expected) {

@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +29,16 @@ final class Disks {
     private final List<Loss> losses = new ArrayList<>();
     private final Set<Dot> onAcceptedSnapshots = new TreeSet<>();
 
-    /** The merged copies of each key, just after a fault has destroyed data. */
-    record Loss(long nanos, Map<String, VersionSet> left, boolean isAcceptedSnapshot) {
+    /** A copy that a fault has left. A copy on a next owner counts only if that node does become an owner. */
+    private record Copy(VersionSet set, BooleanSupplier counts) {}
 
+    /** The copies of each key, just after a fault has destroyed data. */
+    record Loss(long nanos, Map<String, List<Copy>> copies, boolean isAcceptedSnapshot) {
         VersionSet left(String key) {
-            return left.getOrDefault(key, VersionSet.EMPTY);
+            return copies.getOrDefault(key, List.of()).stream()
+                    .filter(copy -> copy.counts.getAsBoolean())
+                    .map(Copy::set)
+                    .reduce(VersionSet.EMPTY, VersionSet::merge);
         }
     }
 
@@ -92,16 +99,20 @@ final class Disks {
 
     /** Records what a fault has left. {@code acceptedSnapshots} names the nodes whose old data will be merged. */
     void lostData(List<String> acceptedSnapshots) {
-        Map<String, VersionSet> left = new TreeMap<>();
+        Map<String, List<Copy>> left = new TreeMap<>();
         for (String id : cluster.ids()) {
             for (KeySpace space : List.of(KeySpace.RECORDS, KeySpace.HINTS)) {
                 for (Map.Entry<byte[], byte[]> entry : cluster.machine(id).disk.scan(space, new byte[0], null)) {
                     StoredKey key = StoredKey.parse(entry.getKey());
                     VersionSet set = decode(space, entry.getValue());
-                    if (space == KeySpace.HINTS
-                            || acceptedSnapshots.contains(id)
-                            || cluster.members().isOwner(id, key)) {
-                        left.merge(key.toString(), set, VersionSet::merge);
+                    boolean isHandedOff = space == KeySpace.HINTS || acceptedSnapshots.contains(id);
+                    if (isHandedOff || cluster.members().isOwner(id, key)) {
+                        boolean isKept = isHandedOff
+                                || cluster.members().latest().phase() != Phase.COPYING
+                                || owners(key.toString()).contains(id);
+                        left.computeIfAbsent(key.toString(), first -> new ArrayList<>())
+                                .add(new Copy(
+                                        set, () -> isKept || cluster.members().isOwner(id, key)));
                     }
                     if (acceptedSnapshots.contains(id)) {
                         set.versions().forEach(version -> onAcceptedSnapshots.add(version.dot()));

@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.testkit.internal.FaultKind;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulatedSettings;
@@ -140,11 +141,8 @@ public final class Simulation {
         if (!cluster.settle() && isNetworkCalm()) {
             checker.violated("START the cluster did not become ready");
         }
-        List<WatchChecker> watchers = hasWatchers ? WatchChecker.start(cluster, checker, plan) : List.of();
         Application application = new Application(cluster, checker, plan);
-        if (hasWatchers) {
-            application.startWatches();
-        }
+        List<WatchChecker> watchers = hasWatchers ? startWatches(application) : List.of();
         Nemesis nemesis = new Nemesis(cluster, checker, plan);
         List<SimulatedClient> clients = new ArrayList<>();
         for (int i = 0; i < plan.profile().workload().clients(); i++) {
@@ -179,6 +177,20 @@ public final class Simulation {
                 timelines(violations, application),
                 checker.features(),
                 checker.history.exemptions.counts());
+    }
+
+    /** A watch begins with a read. On a network that delays every read beyond its timeout, the run has fewer watches. */
+    private List<WatchChecker> startWatches(Application application) {
+        List<WatchChecker> watchers = new ArrayList<>();
+        try {
+            watchers.addAll(WatchChecker.start(cluster, checker, plan));
+            application.startWatches();
+        } catch (DynamoException e) {
+            if (plan.profile().network().slow() == 0) {
+                throw e;
+            }
+        }
+        return watchers;
     }
 
     /**
