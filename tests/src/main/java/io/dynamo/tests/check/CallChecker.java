@@ -53,10 +53,11 @@ public final class CallChecker {
      * A fault that destroyed data.
      *
      * @param left the marks of all disks together, just after the fault
+     * @param removed the marks that these disks still know to be removed, or that were purged
      * @param isBeyondW whether W or more nodes have lost data
      * @param isAcceptedSnapshot whether the operator has let an old snapshot merge
      */
-    public record DataLoss(long nanos, long left, boolean isBeyondW, boolean isAcceptedSnapshot) {}
+    public record DataLoss(long nanos, long left, long removed, boolean isBeyondW, boolean isAcceptedSnapshot) {}
 
     public CallChecker(String key, Evidence evidence, Exemptions exemptions) {
         this.key = key;
@@ -152,7 +153,7 @@ public final class CallChecker {
                             Exemption.ALL_COPIES_DESTROYED,
                             removal,
                             read,
-                            loss -> loss.isBeyondW && (loss.left & mark) != 0)
+                            loss -> loss.isBeyondW && (loss.removed & mark) == 0)
                     && !isExempt(
                             Exemption.ACCEPTED_SNAPSHOT,
                             removal,

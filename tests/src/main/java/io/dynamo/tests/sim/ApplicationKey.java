@@ -2,6 +2,7 @@ package io.dynamo.tests.sim;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.document.Document;
+import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
@@ -111,8 +112,22 @@ final class ApplicationKey implements CallChecker.Evidence {
                 >= checker.profile().shape().w();
         return checker.disks
                 .lossesSince(nanos)
-                .map(loss -> new DataLoss(loss.nanos(), marks(loss.left(name)), isBeyondW, loss.isAcceptedSnapshot()))
+                .map(loss -> new DataLoss(
+                        loss.nanos(),
+                        marks(loss.left(name)),
+                        removedBy(loss.left(name)),
+                        isBeyondW,
+                        loss.isAcceptedSnapshot()))
                 .toList();
+    }
+
+    private long removedBy(VersionSet set) {
+        CausalContext known = set.context().join(checker.forgotten(name));
+        return ~marks(set)
+                & checker.ledger.versions(name).stream()
+                        .filter(version -> known.contains(version.dot()))
+                        .mapToLong(this::marks)
+                        .reduce(0, (a, b) -> a | b);
     }
 
     private Stream<Version> versionsWith(long some) {

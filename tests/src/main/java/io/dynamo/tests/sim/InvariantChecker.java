@@ -135,6 +135,11 @@ final class InvariantChecker {
         return pruning.of(node, key).join(purges.ofAny(key));
     }
 
+    /** Returns the entries that any node has pruned or purged. */
+    CausalContext forgotten(String key) {
+        return pruning.ofAny(key).join(purges.ofAny(key));
+    }
+
     SimulationProfile profile() {
         return profile;
     }
@@ -425,10 +430,7 @@ final class InvariantChecker {
             history.lostEveryCopy(write);
         }
         for (Version version : ledger.versionsOf(write.key(), write.number())) {
-            if (disks.isOnAcceptedSnapshot(version)
-                    && purges.ofAny(write.key())
-                            .join(pruning.ofAny(write.key()))
-                            .contains(version.dot())) {
+            if (disks.isOnAcceptedSnapshot(version) && forgotten(write.key()).contains(version.dot())) {
                 history.restoredAfterPurge(write);
             }
         }
