@@ -8,6 +8,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.Health;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
@@ -257,12 +258,18 @@ final class InvariantChecker {
         }
         Health health = core.health();
         if (cluster.members().hasBegun()) {
-            // A node that joins takes no hints.
+            // A node that is joining or leaving takes no hints, and may know that before this node does.
             return (int) Arrays.stream(core.routing().preferenceList(0))
                     .filter(peer -> peer.isLinked() && (health.live() || !peer.isSelf()))
+                    .filter(peer -> !isJoiningOrLeaving(peer.id()))
                     .count();
         }
         return cluster.ids().size() - health.missing().size() - (health.live() ? 0 : 1);
+    }
+
+    private boolean isJoiningOrLeaving(String node) {
+        NodeCore core = cluster.core(node);
+        return core != null && Arrays.stream(core.routing().preferenceList(0)).noneMatch(Peer::isSelf);
     }
 
     /** WRITEABLE: a node that is linked to W nodes must not refuse a write, even if these nodes are fallbacks. */

@@ -57,8 +57,10 @@ final class PurgeChecker {
     }
 
     private void checkPurge(String node, StoredKey key, VersionSet set) {
-        if (cluster.members().hasBegun() && !disks.owners(key.toString()).contains(node)) {
-            // A former owner deletes its copy.
+        if (cluster.members().hasBegun()
+                && !(disks.owners(key.toString()).contains(node)
+                        && cluster.members().isOwner(node, key, node))) {
+            // A former owner deletes its copy. On a snapshot it may finish doing so, although it is an owner again.
             return;
         }
         for (String owner : disks.owners(key.toString())) {
