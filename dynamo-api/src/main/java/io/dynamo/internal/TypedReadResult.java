@@ -29,7 +29,7 @@ final class TypedReadResult<V> implements ReadResult<V> {
     TypedReadResult(TypedStore<V> store, String key, Siblings read) {
         this.store = store;
         this.key = key;
-        this.read = read;
+        this.read = store.covered(read);
     }
 
     /** Decodes the values now, so that the operation fails if one cannot be read. */

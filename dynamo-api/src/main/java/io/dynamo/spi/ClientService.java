@@ -1,6 +1,6 @@
 package io.dynamo.spi;
 
-import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
@@ -33,7 +33,7 @@ public interface ClientService {
      *
      * @throws IllegalArgumentException if the name is not valid, or the store has the mode {@code lww}
      */
-    AsyncStore<Document> documents(String name);
+    Store<Document> documents(String name);
 
     /** {@return the mode of a store, as this node knows it} Cheap enough to call for each request. */
     StoreMode mode(String store);

@@ -1,6 +1,6 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.AsyncStore;
+import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
@@ -39,7 +39,7 @@ final class EmbeddedClientService implements ClientService {
     }
 
     @Override
-    public AsyncStore<Document> documents(String name) {
+    public Store<Document> documents(String name) {
         return node.serveDocuments(name);
     }
 

@@ -1,6 +1,5 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.Reconciler;
@@ -88,7 +87,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         return stores.serve(name, new NodeByteStore(core, name, mode, tokens), answers);
     }
 
-    AsyncStore<Document> serveDocuments(String name) {
+    Store<Document> serveDocuments(String name) {
         return stores.serveDocuments(name, () -> new NodeByteStore(core, name, StoreMode.SIBLINGS, tokens));
     }
 

@@ -1,10 +1,12 @@
 package io.dynamo.client.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.dynamo.api.Option;
 import io.dynamo.api.Plugins;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.mapping.OptionMapper;
@@ -18,6 +20,7 @@ import io.dynamo.client.proto.PatchRequest;
 import io.dynamo.client.proto.PatchResponse;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.Failures;
+import io.dynamo.internal.HeapReservation;
 import io.dynamo.internal.Remains;
 import io.dynamo.proto.Mode;
 import io.dynamo.spi.ByteStore;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** Implements the gRPC service {@code dynamo.v1.Documents}. Thread: called on event loops, which neither parse nor render JSON. */
@@ -45,7 +49,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
 
     private final RemoteServices services;
     private final JsonDocuments json;
-    // Few threads, as each holds a decoded document. The admission bounds the queue; idle threads end.
+    // The admission bounds the queue; idle threads end.
     private final ThreadPoolExecutor rendering = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -70,7 +74,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
 
     @Override
     public void get(GetDocumentRequest request, StreamObserver<GetDocumentResponse> answer) {
-        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
+        admit(request, request.getOptions().getTimeoutMillis(), answer, (call, heap) -> {
             // Without a mode, so that a read defines no store.
             ByteStore store = services.store(request.getCluster(), request.getStore(), Mode.MODE_UNSPECIFIED);
             RequestOptions options =
@@ -79,6 +83,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
             return (request.getComplete()
                             ? store.getComplete(request.getKey(), leftNanos).thenApply(ByteStore.CompleteRead::siblings)
                             : store.get(request.getKey(), options, leftNanos))
+                    .thenApply(heap::cover)
                     .thenApplyAsync(this::merged, rendering);
         });
     }
@@ -95,12 +100,14 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
 
     @Override
     public void patch(PatchRequest request, StreamObserver<PatchResponse> answer) {
-        services.admit(request, request.getOptions().getTimeoutMillis(), answer, call -> {
+        admit(request, request.getOptions().getTimeoutMillis(), answer, (call, heap) -> {
             ClientService node = services.node(request.getCluster());
             if (request.getChangesCount() > CHANGES_MAX) {
                 throw new IllegalArgumentException(
                         "changes: " + request.getChangesCount() + "; allowed: at most " + CHANGES_MAX);
             }
+            // A tiny field takes about twice as many bytes in a document as in JSON.
+            heap.cover(2L * request.getSerializedSize());
             Option[] options = options(call, request.getCluster(), request.getStore(), request.getOptions());
             PatchResponse.Builder response = PatchResponse.newBuilder();
             UnaryOperator<Optional<Document>> apply = old -> {
@@ -110,7 +117,7 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
                 response.setJson(patch.show());
                 return Optional.of(patch.document());
             };
-            return node.documents(request.getStore())
+            return heap.appliedTo(node.documents(request.getStore()))
                     .update(request.getKey(), apply, options)
                     .exceptionallyCompose(DocumentsService::restated)
                     .thenApply(changed -> response.build());
@@ -119,16 +126,33 @@ final class DocumentsService extends DocumentsGrpc.DocumentsImplBase {
 
     @Override
     public void delete(DeleteDocumentRequest request, StreamObserver<DeleteDocumentResponse> answer) {
-        services.admit(
+        admit(
                 request,
                 request.getOptions().getTimeoutMillis(),
                 answer,
-                call -> services.node(request.getCluster())
-                        .documents(request.getStore())
+                (call, heap) -> heap.appliedTo(
+                                services.node(request.getCluster()).documents(request.getStore()))
                         .delete(
                                 request.getKey(),
                                 options(call, request.getCluster(), request.getStore(), request.getOptions()))
                         .thenApply(deleted -> DeleteDocumentResponse.getDefaultInstance()));
+    }
+
+    private <A> void admit(
+            MessageLite request,
+            int timeoutMillis,
+            StreamObserver<A> answer,
+            BiFunction<AdmittedCall, HeapReservation, CompletionStage<A>> work) {
+        services.admit(
+                request,
+                timeoutMillis,
+                answer,
+                call -> HeapReservation.run(heap -> {
+                    if (call.isCancelled()) {
+                        throw new UnavailableException("the call was cancelled while it waited for memory");
+                    }
+                    return work.apply(call, heap);
+                }));
     }
 
     private Option[] options(AdmittedCall call, String cluster, String store, WriteOptions wanted) {
