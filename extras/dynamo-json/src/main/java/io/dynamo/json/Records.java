@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  *   <li>A {@link Sum} counts each acknowledged update exactly once.
  *   <li>Setting an element or entry wins over its concurrent removal. Removing a nested record wins over a concurrent
  *       change inside it.
- *   <li>Stored fields that the class does not declare are preserved. Fields that are not stored yet take their values
- *       from the initial record.
+ *   <li>Stored fields that the class does not declare are preserved. Top-level fields that are not stored yet take
+ *       their values from the initial record. Fields that a stored nested record lacks are empty, zero or null.
  * </ul>
  *
  * <p>Thread, limits and errors: as for {@link Store}. Reading a value that does not fit the class, or that its

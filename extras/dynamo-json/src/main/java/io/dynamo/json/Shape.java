@@ -174,10 +174,10 @@ sealed interface Shape {
             }
             ObjectNode object = Jackson.NODES.objectNode();
             for (Field field : fields) {
-                JsonNode value = field.shape.read(stored, Document.path(path, field.name), initial.path(field.name));
-                object.set(field.name, value);
+                JsonNode absent = path.isEmpty() ? initial.path(field.name) : MissingNode.getInstance();
+                object.set(field.name, field.shape.read(stored, Document.path(path, field.name), absent));
             }
-            // AddedFields supplies the fields that neither the document nor the initial record has.
+            // AddedFields supplies what a nested record lacks, so that it reads the same here as in a collection.
             return object.removeIf(JsonNode::isMissingNode);
         }
 

@@ -110,6 +110,23 @@ class AddedFieldTest {
     }
 
     @Test
+    void addedField_ofANestedRecord_ignoresTheInitialRecord() {
+        record OldHome(String city) {}
+        record Home(String city, int floor) {}
+        record Older(OldHome main, Optional<OldHome> second, List<OldHome> past) {}
+        record Newer(Home main, Optional<Home> second, List<Home> past, Home added) {}
+        OldHome old = new OldHome("Rome");
+        Document document = new RecordMapper<>("s", new Older(old, Optional.of(old), List.of(old)))
+                .change("k", Document.EMPTY, same -> same);
+        Home initial = new Home("", 7);
+        Home rome = new Home("Rome", 0);
+
+        assertThat(new RecordMapper<>("s", new Newer(initial, Optional.of(initial), List.of(), initial))
+                        .read("k", document))
+                .isEqualTo(new Newer(rome, Optional.of(rome), List.of(rome), initial));
+    }
+
+    @Test
     void addedCollection_changedInPlace_isStored() {
         Document changed = newer.change("k", stored, order -> {
             order.lines.list.get(0).notes.add("hot");
