@@ -2,13 +2,14 @@ package io.dynamo.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.RecordComponent;
-import java.util.Calendar;
-import java.util.Date;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyName;
@@ -20,11 +21,17 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import tools.jackson.databind.util.StdConverter;
 
 /** Adds {@link StoredAs} and sealed types to what Jackson reads from annotations. */
 @SuppressWarnings("serial") // never serialized
 class Annotations extends JacksonAnnotationIntrospector {
+    private static final Set<Class<? extends Annotation>> FORMS = Set.of(
+            JsonFormat.class,
+            JsonSerialize.class,
+            JsonIdentityInfo.class,
+            JsonIgnoreProperties.class,
+            JsonIncludeProperties.class);
+
     @Override
     public @Nullable PropertyName findNameForSerialization(MapperConfig<?> config, Annotated element) {
         if (element instanceof AnnotatedMethod method
@@ -52,24 +59,9 @@ class Annotations extends JacksonAnnotationIntrospector {
         return needsName ? JsonTypeInfo.Value.from(Named.class.getAnnotation(JsonTypeInfo.class)) : declared;
     }
 
-    /** Checks each value of a field whose class is neither declared nor stored, or whose text omits a zone or nanoseconds. */
-    @Override
-    public @Nullable Object findSerializationConverter(MapperConfig<?> config, Annotated element) {
-        boolean isLegacyTime = (Date.class.isAssignableFrom(element.getRawType())
-                        || Calendar.class.isAssignableFrom(element.getRawType()))
-                && _findAnnotation(element, JsonFormat.class) == null;
-        if (element instanceof AnnotatedClass
-                || !isLegacyTime && !Jackson.isUntyped(element.getType())
-                || _findAnnotation(element, JsonTypeInfo.class) != null
-                || _findAnnotation(element, JsonSerialize.class) != null) {
-            return super.findSerializationConverter(config, element);
-        }
-        return new StdConverter<Object, Object>() {
-            @Override
-            public Object convert(Object value) {
-                return Jackson.checkUntyped(element.getName(), element.getType(), value);
-            }
-        };
+    /** Returns whether the application has chosen what is stored of a field, such as only the year of a date. */
+    boolean hasCustomForm(Annotated field) {
+        return FORMS.stream().anyMatch(kind -> _findAnnotation(field, kind) != null);
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)

@@ -1,12 +1,10 @@
 package io.dynamo.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,7 +15,6 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.BeanDescription.Supplier;
-import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -38,7 +35,6 @@ import tools.jackson.databind.node.TreeBuildingGenerator;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.std.DelegatingSerializer;
 import tools.jackson.databind.type.CollectionType;
-import tools.jackson.databind.type.MapType;
 
 /** Configures Jackson so that values survive a round trip, and equal values have equal text. */
 final class Jackson {
@@ -60,7 +56,7 @@ final class Jackson {
         return JsonMapper.builder(
                         JsonFactory.builder().streamReadConstraints(limits).build())
                 .addModule(new SimpleModule()
-                        .setSerializerModifier(new CollectionWriters())
+                        .setSerializerModifier(new SetWriters())
                         .addKeySerializer(Locale.class, new LocaleKeyWriter())
                         .addKeyDeserializer(Locale.class, new LocaleKeyReader()))
                 // By default, Jackson neither writes a field without a getter nor reads a final one.
@@ -92,18 +88,6 @@ final class Jackson {
         }
     }
 
-    /** Returns whether a type leaves the class of its values or elements open, as Object and Number do. */
-    static boolean isUntyped(JavaType type) {
-        return type.hasContentType() ? isUntyped(type.getContentType()) : type.isTypeOrSuperTypeOf(Number.class);
-    }
-
-    /** Returns an untyped value, or refuses it. Equal text proves nothing here: a record would be read as a map. */
-    static Object checkUntyped(String field, JavaType type, Object value) {
-        Object read = MAPPER.readValue(MAPPER.writeValueAsString(value), type);
-        checkReadBack(Objects.deepEquals(value, read), field, value, "another value: use a more exact type");
-        return value;
-    }
-
     /** Refuses a type whose order would be lost, because names and elements are stored sorted. */
     static void checkOrder(String field, JavaType type, boolean isNatural) {
         if (type.isTypeOrSubTypeOf(LinkedHashSet.class)
@@ -132,58 +116,27 @@ final class Jackson {
     }
 
     @SuppressWarnings("serial") // never serialized
-    private static final class CollectionWriters extends ValueSerializerModifier {
+    private static final class SetWriters extends ValueSerializerModifier {
         @Override
         public ValueSerializer<?> modifyCollectionSerializer(
                 SerializationConfig config, CollectionType type, Supplier bean, ValueSerializer<?> writer) {
-            return type.isTypeOrSubTypeOf(Set.class) ? new CollectionWriter(writer, null) : writer;
-        }
-
-        @Override
-        public ValueSerializer<?> modifyMapSerializer(
-                SerializationConfig config, MapType type, Supplier bean, ValueSerializer<?> writer) {
-            return new CollectionWriter(writer, null);
+            return type.isTypeOrSubTypeOf(Set.class) ? new SetWriter(writer) : writer;
         }
     }
 
-    /**
-     * Writes the elements of a set in the order of their text, and checks that no field has an ordered type whose order
-     * would be lost.
-     */
-    private static final class CollectionWriter extends DelegatingSerializer {
-        private final @Nullable BeanProperty field;
-
-        CollectionWriter(ValueSerializer<?> writer, @Nullable BeanProperty field) {
+    /** Writes the elements of a set in the order of their text. */
+    private static final class SetWriter extends DelegatingSerializer {
+        SetWriter(ValueSerializer<?> writer) {
             super(writer);
-            this.field = field;
         }
 
         @Override
         protected ValueSerializer<Object> newDelegatingInstance(ValueSerializer<?> writer) {
-            return new CollectionWriter(writer, field);
-        }
-
-        @Override
-        public ValueSerializer<?> createContextual(SerializationContext context, @Nullable BeanProperty property) {
-            return new CollectionWriter(_delegatee.createContextual(context, property), property);
+            return new SetWriter(writer);
         }
 
         @Override
         public void serialize(Object value, JsonGenerator out, SerializationContext context) {
-            if (field != null) {
-                Object order = value instanceof SortedSet<?> set
-                        ? set.comparator()
-                        : value instanceof SortedMap<?, ?> map ? map.comparator() : null;
-                for (JavaType type = field.getType(); type != null; type = type.getContentType()) {
-                    if (type.getRawClass().isInstance(value)) {
-                        checkOrder(field.getName(), type, order == null || order == Comparator.naturalOrder());
-                    }
-                }
-            }
-            if (!(value instanceof Set)) {
-                super.serialize(value, out, context);
-                return;
-            }
             TreeBuildingGenerator tree = TreeBuildingGenerator.forSerialization(context, NODES);
             super.serialize(value, tree, context);
             JsonNode written = tree.treeBuilt();

@@ -30,11 +30,7 @@ public final class Json {
             String text = new String(bytes, StandardCharsets.UTF_8);
             String again = new String(ANNOTATED.writeValueAsBytes(writer.valueToTree(read)), StandardCharsets.UTF_8);
             Jackson.checkReadBack(text.equals(again), type.getSimpleName(), text, again);
-            if (Jackson.isUntyped(ANNOTATED.constructType(type))) {
-                Jackson.checkUntyped(type.getSimpleName(), ANNOTATED.constructType(type), value);
-            } else if (read.getClass() == type) {
-                Jackson.checkReadBack(value.getClass() == type, value.getClass().getName(), text, type);
-            }
+            Inventory.check(ANNOTATED, type, value, read);
             return bytes;
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
@@ -48,7 +44,8 @@ public final class Json {
      *
      * <p>Private and final fields are stored too; mark a field {@code transient} to leave it out. Encoding throws
      * {@link IllegalArgumentException} for a value that would be read back differently. Examples are a subclass of a
-     * type that is not sealed, and a record in a field whose type is {@code Object} or an unbound type variable.
+     * type that is not sealed, a set with a comparator, a {@code Timestamp} with nanoseconds, and a record in a field
+     * whose type is {@code Object} or an unbound type variable.
      *
      * @param type a record, a sealed type, or any other class that Jackson can read and write
      * @return the same object for the same class

@@ -34,7 +34,7 @@ final class RecordMapper<R extends Record> {
         this.store = store;
         this.type = (Class<R>) initial.getClass();
         this.shape = Shapes.of(type);
-        this.initial = toJson(initial);
+        this.initial = toCheckedJson(initial);
         shape.checkInitial(type.getSimpleName(), this.initial);
         readable("(the initial record)", Document.EMPTY);
     }
@@ -127,7 +127,7 @@ final class RecordMapper<R extends Record> {
     }
 
     UnaryOperator<Optional<Document>> put(String key, R record) {
-        JsonNode after = toJson(Objects.requireNonNull(record, "record"));
+        JsonNode after = toCheckedJson(Objects.requireNonNull(record, "record"));
         return stored -> {
             Shape.Edit edit = new Shape.Edit(stored.orElse(Document.EMPTY), true);
             JsonNode before = MissingNode.getInstance();
@@ -145,7 +145,7 @@ final class RecordMapper<R extends Record> {
         // Do this before calling the function, which may change the record's collections in place.
         JsonNode before = toJson(old);
         R next = Objects.requireNonNull(change.apply(old), "the function must not return null; call delete instead");
-        return write(key, new Shape.Edit(stored, false), before, toJson(next));
+        return write(key, new Shape.Edit(stored, false), before, toCheckedJson(next));
     }
 
     private Document write(String key, Shape.Edit edit, JsonNode before, JsonNode after) {
@@ -160,6 +160,18 @@ final class RecordMapper<R extends Record> {
         } catch (JacksonException e) {
             throw new IllegalArgumentException(type.getSimpleName() + " cannot be stored: " + e.getMessage(), e);
         }
+    }
+
+    private JsonNode toCheckedJson(R record) {
+        JsonNode json = toJson(record);
+        R copy;
+        try {
+            copy = Jackson.MAPPER.readValue(Jackson.text(json), type);
+        } catch (JacksonException unreadable) {
+            return json; // The write refuses it, and can name the path.
+        }
+        Inventory.check(Jackson.MAPPER, type, record, copy);
+        return json;
     }
 
     /** Reads what is about to be written. */

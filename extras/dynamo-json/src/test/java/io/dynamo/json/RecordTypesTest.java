@@ -159,9 +159,12 @@ class RecordTypesTest {
                 Arguments.of(
                         new Boards(Map.of()),
                         new Boards(Map.of("a", new TreeSet<>(Comparator.reverseOrder()))),
-                        "best is a"),
-                Arguments.of(new Ranks(null), new Ranks(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)), "ranks is a"),
-                Arguments.of(new User(null), new User(new MoreSettings()), "would be read as {\"push\":true}"));
+                        "Boards.best.comparator"),
+                Arguments.of(
+                        new Ranks(null),
+                        new Ranks(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)),
+                        "Ranks.ranks.comparator"),
+                Arguments.of(new User(null), new User(new MoreSettings()), "User.settings"));
     }
 
     @ParameterizedTest(name = "{2}")

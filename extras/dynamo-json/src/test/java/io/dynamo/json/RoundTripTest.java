@@ -3,8 +3,11 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.dynamo.api.Codec;
@@ -14,13 +17,23 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.AbstractList;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +92,56 @@ class RoundTripTest {
             Calendar calendar,
             @JsonFormat(pattern = "yyyy") Date year) {}
 
+    @SuppressWarnings("serial") // never serialized
+    static class Tags extends ArrayList<String> {
+        String owner;
+
+        static Tags of(String owner) {
+            Tags tags = new Tags();
+            tags.owner = owner;
+            tags.add("a");
+            return tags;
+        }
+    }
+
+    /** Keeps its elements in a field, as the lists of Kotlin and Guava do. */
+    static class Single extends AbstractList<String> {
+        String element = "a";
+
+        @Override
+        public String get(int index) {
+            return element;
+        }
+
+        @Override
+        public int size() {
+            return 1;
+        }
+    }
+
+    static class Person {
+        @JsonIgnoreProperties("partner")
+        public Person partner;
+    }
+
+    static class Extensible {
+        @JsonAnyGetter
+        @JsonAnySetter
+        Map<String, Object> more = new TreeMap<>(Map.of("a", 1));
+    }
+
+    record Names(Collection<String> names) {}
+
+    record Keys(Map<Object, String> keys) {}
+
+    record History(Map<Date, List<Optional<Date[]>>> times) {
+        static History of(Date key, Date time) {
+            return new History(Map.of(key, List.of(Optional.of(new Date[] {time}))));
+        }
+    }
+
+    private static final Timestamp PRECISE = Timestamp.from(Instant.EPOCH.plusNanos(1));
+
     private static Calendar calendar(String zone) {
         Calendar calendar = Calendar.getInstance(TimeZone.getTimeZone(zone));
         calendar.setTimeInMillis(1);
@@ -91,7 +154,30 @@ class RoundTripTest {
         record Tagged(
                 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME) @JsonSubTypes(@JsonSubTypes.Type(Money.class))
                 Object any) {}
+        record Mixed(Set<User> users, Queue<Long> queue, AtomicLong count, Map.Entry<String, Date> entry) {}
+        record Sorted(Set<String> names) {
+            Sorted {
+                Set<String> given = names;
+                names = new TreeSet<>(Comparator.comparing(String::length));
+                names.addAll(given);
+            }
+        }
         return Stream.of(
+                Arguments.of(
+                        Mixed.class,
+                        new Mixed(
+                                Set.of(new User("a", true), new User()),
+                                new ArrayDeque<>(List.of(1L)),
+                                new AtomicLong(1),
+                                Map.entry("a", new Date(1)))),
+                Arguments.of(Sorted.class, new Sorted(Set.of("a"))),
+                Arguments.of(Tags.class, Tags.of(null)),
+                Arguments.of(Names.class, new Names(new Single())),
+                Arguments.of(Names.class, new Names(Set.of("a"))),
+                Arguments.of(Keys.class, new Keys(Map.of("1", "a"))),
+                Arguments.of(History.class, History.of(new Date(1), new Date(2))),
+                Arguments.of(Extensible.class, new Extensible()),
+                Arguments.of(Date.class, new Date(1)),
                 Arguments.of(User.class, new User("bob", true)),
                 Arguments.of(Wallet.class, new Wallet().pay(5)),
                 Arguments.of(Blob.class, new Blob(new byte[] {-1}, new byte[0], 0.1f, -0.0, new BigDecimal("1.50"))),
@@ -130,6 +216,18 @@ class RoundTripTest {
                 Arguments.of(Box.class, new Box<>(new Money(1)), "content"),
                 Arguments.of(Box.class, new Box<>(5L), "content"),
                 Arguments.of(Box.class, new Box<>(new byte[] {1}), "content"),
+                Arguments.of(Box.class, new Box<>(List.of(Long.MAX_VALUE, 5L)), "content"),
+                Arguments.of(Box.class, new Box<>(Set.of(1)), "content"),
+                Arguments.of(Tags.class, Tags.of("me"), "Tags.owner"),
+                Arguments.of(Names.class, new Names(Tags.of("me")), "Names.names.owner"),
+                Arguments.of(Names.class, new Names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "Names.names"),
+                Arguments.of(TreeSet.class, new TreeSet<>(Comparator.reverseOrder()), "TreeSet.comparator"),
+                Arguments.of(Keys.class, new Keys(Map.of(1, "a")), "Keys.keys"),
+                Arguments.of(History.class, History.of(PRECISE, null), "History.times"),
+                Arguments.of(History.class, History.of(new Date(1), PRECISE), "History.times"),
+                Arguments.of(Timestamp.class, PRECISE, "Timestamp"),
+                Arguments.of(Calendar.class, calendar("Asia/Tokyo"), "Calendar"),
+                Arguments.of(Team.class, new Team(List.of(new Guest())), "Team.users"),
                 Arguments.of(List.class, List.of(new Money(1)), "List"),
                 Arguments.of(Dated.class, new Dated(null, calendar("Asia/Tokyo"), null), "calendar"),
                 Arguments.of(Dated.class, new Dated(Timestamp.from(Instant.EPOCH.plusNanos(1)), null, null), "date"),
@@ -145,6 +243,35 @@ class RoundTripTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Json.codec(type).encode(value))
                 .withMessageContainingAll("would be read as", message);
+    }
+
+    @Test
+    void codec_fieldWhoseTypePromisesAnOrder_isRefused() {
+        record Recent(List<LinkedHashSet<String>> seen) {}
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Json.codec(Recent.class).encode(new Recent(List.of(new LinkedHashSet<>()))))
+                .withMessageContainingAll("seen", "order would be lost");
+    }
+
+    @Test
+    void codec_cycleThatAnAnnotationBreaks_isStored() {
+        Person person = new Person();
+        person.partner = new Person();
+        person.partner.partner = person;
+
+        assertThat(Json.codec(Person.class).encode(person))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("{\"partner\":{}}");
+    }
+
+    @Test
+    void records_dateInACollectionThatWouldChange_isRefused() {
+        RecordMapper<History> mapper = new RecordMapper<>("s", new History(Map.of()));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> mapper.change("k", Document.EMPTY, old -> History.of(new Date(1), PRECISE)))
+                .withMessageContaining("History.times");
     }
 
     static class Cached {

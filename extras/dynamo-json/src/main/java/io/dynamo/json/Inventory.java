@@ -1,0 +1,126 @@
+package io.dynamo.json;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.TypeFactory;
+import tools.jackson.databind.util.ClassUtil;
+
+/**
+ * Counts what the JSON text of a value does not show: the class of each part, exact dates, comparators, and the fields
+ * of collections. A copy with the same text and the same inventory has lost nothing. {@code equals} cannot decide that,
+ * because many classes lack it, and that of a collection compares only the elements.
+ */
+final class Inventory {
+    /** The elements of a collection share its path, so their order does not matter. */
+    private record Item(String path, Object detail) {}
+
+    private final Map<Item, Integer> counts = new LinkedHashMap<>();
+    private final SerializationContext context;
+
+    private Inventory(JsonMapper mapper, Class<?> type, Object value) {
+        context = mapper._serializationContext();
+        visit(type.getSimpleName(), mapper.constructType(type), value, false);
+    }
+
+    /** Refuses a value if the copy that was read from its text lacks anything. */
+    static void check(JsonMapper mapper, Class<?> type, Object value, Object copy) {
+        Map<Item, Integer> read = new Inventory(mapper, type, copy).counts;
+        new Inventory(mapper, type, value)
+                .counts.forEach((item, count) -> Jackson.checkReadBack(
+                        count <= read.getOrDefault(item, 0),
+                        item.path,
+                        item.detail,
+                        "another value: use a type that stores it"));
+    }
+
+    private void add(String path, @Nullable Object detail) {
+        if (detail != null) {
+            counts.merge(new Item(path, detail), 1, Integer::sum);
+        }
+    }
+
+    private void visit(String path, @Nullable JavaType declared, @Nullable Object value, boolean isCustom) {
+        JavaType type = Objects.requireNonNullElse(declared, TypeFactory.unknownType());
+        if (value instanceof Map<?, ?> map) {
+            addCollection(path, type, map, map instanceof SortedMap<?, ?> sorted ? sorted.comparator() : null);
+            map.entrySet().forEach(entry -> visit(path, type, entry, isCustom));
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            visit(path, type.getKeyType(), entry.getKey(), isCustom);
+            visit(path, type.getContentType(), entry.getValue(), isCustom);
+        } else if (value instanceof Collection<?> all) {
+            Object order = all instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+            addCollection(path, type, all, all instanceof SortedSet<?> sorted ? sorted.comparator() : order);
+            all.forEach(element -> visit(path, type.getContentType(), element, isCustom));
+        } else if (value != null && !isCustom) {
+            add(path, value.getClass());
+            visitParts(path, type, value);
+        }
+    }
+
+    private void visitParts(String path, JavaType type, Object value) {
+        if (value instanceof Date || value instanceof Calendar) {
+            add(path, value);
+        } else if (value instanceof Object[] array) {
+            visit(path, type, Arrays.asList(array), false);
+        } else if (value instanceof Optional<?> optional) {
+            visit(path, type.getContentType(), optional.orElse(null), false);
+        } else if (value instanceof AtomicReference<?> reference) {
+            visit(path, type.getContentType(), reference.get(), false);
+        } else {
+            JavaType actual = type.hasRawClass(value.getClass()) ? type : context.constructType(value.getClass());
+            ValueSerializer<?> writer = context.findValueSerializer(actual);
+            writer.properties().forEachRemaining(field -> {
+                // Objects that are written by id may form a cycle.
+                boolean isCustom = writer.usesObjectId()
+                        || ((Annotations) context.getAnnotationIntrospector()).hasCustomForm(field.getMember());
+                Object part = field.isVirtual() ? null : field.getMember().getValue(value);
+                visit(path + "." + field.getName(), field.getType(), part, isCustom);
+            });
+        }
+    }
+
+    /** Leaves out the class: any implementation of the declared type may replace a collection. */
+    private void addCollection(String path, JavaType type, Object value, @Nullable Object order) {
+        Jackson.checkOrder(path, type, true);
+        Class<?> kind = value instanceof Set ? Set.class : value instanceof List ? List.class : Collection.class;
+        add(path, type.isJavaLangObject() ? kind : type.getRawClass());
+        add(path + ".comparator", order == null || order == Comparator.naturalOrder() ? null : order.getClass());
+        List<Field> fields = new ArrayList<>();
+        Class<?> base = value.getClass();
+        for (; !ClassUtil.isJDKClass(base); base = base.getSuperclass()) {
+            fields.addAll(List.of(base.getDeclaredFields()));
+        }
+        // The fields of other implementations, such as Guava's or Kotlin's, hold the elements themselves.
+        if (type.hasRawClass(value.getClass()) || base != Object.class && ClassUtil.isConcrete(base)) {
+            for (Field field : fields) {
+                if (!field.isSynthetic() && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
+                    // Applications open their packages to Jackson, not to this module.
+                    ClassUtil.checkAndFixAccess(field, true);
+                    add(path + "." + field.getName(), new AnnotatedField(null, field, null).getValue(value));
+                }
+            }
+        }
+    }
+}
