@@ -84,6 +84,21 @@ class OneOfNTest {
     }
 
     @Test
+    void silentSyncingReplica_andUnreadableRecord_coordinatorKeepsRunning() {
+        try (TestCluster cluster = TestCluster.of(3, "stores.notes.durability", "one-of-n", "cache.bytes", "0B")) {
+            cluster.network.lose(message -> message.is(PutReplicaRequest.class));
+            cluster.text("a").put("k", "v", Context.none(), Option.w(1));
+
+            cluster.engine("a").failsReads = true;
+            cluster.time.run(TestCluster.SECOND);
+            cluster.engine("a").failsReads = false;
+
+            assertThat(cluster.node("a").health().live()).isTrue();
+            assertThat(cluster.text("a").get("k", Option.r(3)).value()).contains("v");
+        }
+    }
+
+    @Test
     void isolatedCoordinator_syncsLocally() {
         try (TestCluster cluster = cluster()) {
             cluster.kill("b", "c");
