@@ -58,7 +58,7 @@ final class NodeByteStore implements ByteStore {
         this.store = store;
         this.tokens = tokens;
         this.resolver = new RequestOptionResolver(node, store);
-        this.sessions = new SessionTokens(settings, tokens, node.runtime()::wallMillis);
+        this.sessions = new SessionTokens(settings, tokens, node.clock()::millis);
         this.expected = expected;
         this.openedGeneration = node.stores().generation(store);
         this.expiry = new Expiry(
@@ -148,9 +148,8 @@ final class NodeByteStore implements ByteStore {
         CompletableFuture<CausalContext> wait = node.awaitChange(store, keyBytes, known.causal(), nanos);
         return Failures.cancelling(wait, wait.thenApply(news -> {
             // A young session makes the read insist on it. That is futile if the owner has purged a part of it.
-            long timestamp = news.covers(known.causal())
-                    ? HybridClock.at(node.runtime().wallMicros())
-                    : known.highestTimestamp();
+            long timestamp =
+                    news.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
             return news.isEmpty() ? seen : tokens.context(scope, keyBytes, news.join(known.causal()), timestamp);
         }));
     }

@@ -245,7 +245,7 @@ public final class Replica {
             throw new StorageFailedException("the storage accepts no writes: " + incarnations.problem(), null);
         }
         StoredRecord record = load(key);
-        long wallMicros = runtime.wallMicros();
+        long wallMicros = clock.micros();
         // A timestamp further ahead comes from a wrong clock. It must not decide anything after this write.
         long trusted = HybridClock.at(wallMicros + skewMicrosMax);
         long known = Math.max(

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the time for expiry and write ids: this node's wall clock, or the median of the members' clocks if the two
- * differ by more than {@code clock.skew-max} (ADR 0029). An even number of clocks has two medians, so the time is an
- * interval. It is a single instant while most clocks agree with this node's.
+ * Provides the time for expiry, timestamps and write ids: this node's wall clock, or the median of the members' clocks
+ * if the two differ by more than {@code clock.skew-max} (ADR 0029). An even number of clocks has two medians, so the
+ * time is an interval. It is a single instant while most clocks agree with this node's.
  *
  * <p>Any thread may read the time; the control lane updates the readings.
  */
@@ -82,8 +82,15 @@ public final class MedianClock {
 
     /** Returns the time in the interval that is nearest to this node's clock. */
     public long millis() {
-        long own = runtime.wallMillis();
-        return clamp(own, corrected(own, false), corrected(own, true));
+        return TimeUnit.MICROSECONDS.toMillis(micros());
+    }
+
+    /** Returns the same time as {@link #millis} in microseconds. */
+    public long micros() {
+        long ownMicros = runtime.wallMicros();
+        long own = TimeUnit.MICROSECONDS.toMillis(ownMicros);
+        long correction = clamp(own, corrected(own, false), corrected(own, true)) - own;
+        return ownMicros + TimeUnit.MILLISECONDS.toMicros(correction);
     }
 
     /** Describes the skew of this node's clock; empty if it is within the limit. */

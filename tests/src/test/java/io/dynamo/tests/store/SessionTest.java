@@ -14,6 +14,7 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -219,8 +220,7 @@ class SessionTest {
             Context seen = writtenAtA(cluster);
             cluster.kill("a");
             cluster.noticeSilence();
-            cluster.setClock("b", Duration.ofHours(2));
-            cluster.restart("b");
+            advanceMostClocks(cluster);
 
             ReadResult<String> result = cluster.text("b").get(KEY, R1, Option.session(seen));
 
@@ -235,8 +235,7 @@ class SessionTest {
             Context seen = cluster.text("a")
                     .put(KEY, "one", Context.none(), Option.w(3))
                     .context();
-            cluster.setClock("b", Duration.ofHours(2));
-            cluster.restart("b");
+            advanceMostClocks(cluster);
 
             assertThat(cluster.text("b").get(KEY, R1, Option.session(seen)).sessionExpired())
                     .isFalse();
@@ -286,6 +285,13 @@ class SessionTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("option session")
                     .hasMessageContaining("stores.short.clock-truncation = 40");
+        }
+    }
+
+    private static void advanceMostClocks(TestCluster cluster) {
+        for (String node : List.of("c", "b")) {
+            cluster.setClock(node, Duration.ofHours(2));
+            cluster.restart(node);
         }
     }
 }

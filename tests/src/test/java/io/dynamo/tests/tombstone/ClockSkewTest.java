@@ -190,6 +190,23 @@ class ClockSkewTest {
         assertHasAFullLifetime("new");
     }
 
+    @Test
+    void lwwRetryThroughASlowClock_keepsALaterWrite() {
+        start(3);
+        WriteId early = new WriteId(cluster.clock().millis(), 1);
+        cluster.run(HEARTBEATS);
+        latest("a").put("k", "later", Context.none(), Option.w(3));
+        cluster.jumpClock("b", HOUR.negated());
+
+        latest("b").put("k", "earlier", Context.none(), Option.retryOf(early));
+
+        assertThat(latest("a").get("k", Option.r(3)).value()).contains("later");
+    }
+
+    private Store<String> latest(String node) {
+        return cluster.open(node).store("latest", Codec.utf8(), Reconciler.lastWriteWins());
+    }
+
     private void assertUsesTheRightTime(String node) {
         assertKeepsTheValue(node);
         notes(node).put("new", "v");

@@ -33,6 +33,17 @@ class LastWriteWinsTest {
         cluster.time.run(TestCluster.SECOND);
     }
 
+    /** Drops all messages and restarts b, so that it cannot correct its clock when it writes. */
+    private static Context writeWithClockAhead(TestCluster cluster, Duration ahead) {
+        cluster.network.lose(message -> true);
+        cluster.kill("b");
+        cluster.setClock("b", ahead);
+        cluster.start("b");
+        return store(cluster, "b")
+                .put("k", "future", Context.none(), Option.w(1))
+                .context();
+    }
+
     @Test
     void lww_concurrentWrites_highestTimestampWinsEverywhere() {
         try (TestCluster cluster = TestCluster.of(3, LWW)) {
@@ -185,12 +196,12 @@ class LastWriteWinsTest {
 
     @Test
     void lww_replicas_neverRejectForATimestamp() {
-        try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
-            cluster.setClock("b", Duration.ofDays(365));
-            List.of("a", "b", "c").forEach(id -> cluster.start(id));
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            writeWithClockAhead(cluster, Duration.ofDays(365));
+            cluster.network.heal();
             cluster.link();
 
-            store(cluster, "b").put("k", "future", Context.none(), Option.w(3));
+            repair(cluster);
 
             for (String node : List.of("a", "b", "c")) {
                 assertThat(cluster.values(node, "k")).as(node).containsExactly("future");
@@ -203,13 +214,12 @@ class LastWriteWinsTest {
     void lww_clockWasFarAhead_writesThatHaveSeenItsVersions_replaceThem() {
         for (String node : List.of("a", "b")) {
             for (boolean isDelete : new boolean[] {false, true}) {
-                try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
-                    cluster.setClock("b", Duration.ofDays(30));
-                    List.of("a", "b", "c").forEach(id -> cluster.start(id));
-                    cluster.link();
-                    store(cluster, "b").put("k", "future", Context.none(), Option.w(3));
+                try (TestCluster cluster = TestCluster.of(3, LWW)) {
+                    writeWithClockAhead(cluster, Duration.ofDays(30));
+                    cluster.network.heal();
                     cluster.setClock("b", Duration.ZERO);
                     cluster.restart("b");
+                    repair(cluster);
 
                     Context seen = store(cluster, node).get("k").context();
                     if (isDelete) {
@@ -234,13 +244,12 @@ class LastWriteWinsTest {
     /** A blind write replaces what its coordinator stores, also a version from the future. */
     @Test
     void lww_clockWasFarAhead_blindWritesAndFreshKeysAreTaken() {
-        try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
-            cluster.setClock("b", Duration.ofMinutes(5));
-            List.of("a", "b", "c").forEach(id -> cluster.start(id));
-            cluster.link();
-            store(cluster, "b").put("k", "future", Context.none(), Option.w(3));
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            writeWithClockAhead(cluster, Duration.ofMinutes(5));
+            cluster.network.heal();
             cluster.setClock("b", Duration.ZERO);
             cluster.restart("b");
+            repair(cluster);
 
             store(cluster, "b").put("fresh", "value", Context.none());
             assertThat(HybridClock.millis(cluster.held("b", "fresh").highestTimestamp()))
@@ -257,14 +266,8 @@ class LastWriteWinsTest {
     /** The writer had seen only the version from the future. That version stays replaced, and the unseen one wins. */
     @Test
     void lww_winnerReplacedByALowerTimestamp_earlierLoserSurvives() {
-        try (TestCluster cluster = TestCluster.unstarted(3, LWW)) {
-            cluster.setClock("b", Duration.ofDays(30));
-            List.of("a", "b", "c").forEach(id -> cluster.start(id));
-            cluster.link();
-            cluster.network.lose(message -> true);
-            var future = store(cluster, "b").async().put("k", "future", Context.none(), Option.w(1));
-            cluster.time.run(Duration.ofMillis(1));
-            Context seen = future.toCompletableFuture().join().context();
+        try (TestCluster cluster = TestCluster.of(3, LWW)) {
+            Context seen = writeWithClockAhead(cluster, Duration.ofDays(30));
             var replaced = store(cluster, "c").async().put("k", "replaced", seen, Option.w(1));
             cluster.time.run(Duration.ofMillis(5));
             var last = store(cluster, "a").async().put("k", "last", Context.none(), Option.w(1));
@@ -273,8 +276,10 @@ class LastWriteWinsTest {
             assertThat(last.toCompletableFuture()).isCompleted();
             // "last" loses to "future" on two replicas before they hear that "future" was replaced.
             cluster.network.lose(message -> message.touches("c"));
+            cluster.time.run(TestCluster.SECOND);
             repair(cluster);
             cluster.network.heal();
+            cluster.link();
 
             repair(cluster);
 
