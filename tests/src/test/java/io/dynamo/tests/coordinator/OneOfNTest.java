@@ -94,6 +94,7 @@ class OneOfNTest {
             cluster.engine("a").failsReads = false;
 
             assertThat(cluster.node("a").health().live()).isTrue();
+            cluster.link();
             assertThat(cluster.text("a").get("k", Option.r(3)).value()).contains("v");
         }
     }
