@@ -56,7 +56,8 @@ final class MembershipCodec {
                             .setReason(response.verdict().reason())
                             .setHandshake(encode(response.handshake()))
                             .setAnswered(response.answered())
-                            .setNumber(response.number())),
+                            .setNumber(response.number())
+                            .putAllClocks(response.clocks())),
                     Wire.Envelope::getHandshakeResponse,
                     in -> new HandshakeResponse(
                             new HandshakeResponse.Verdict(
@@ -68,7 +69,8 @@ final class MembershipCodec {
                                     ForeignText.sanitize(in.getReason())),
                             decode(in.getHandshake()),
                             in.getAnswered(),
-                            in.getNumber())),
+                            in.getNumber(),
+                            in.getClocksMap())),
             Row.of(
                     MessageCase.PROBE,
                     ProbeRequest.class,

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -263,11 +264,10 @@ final class EmbeddedCluster implements LocalCluster {
      */
     private void awaitReady(EmbeddedNode node) {
         int current = members.size() - removed.size();
-        if (running.size() == current) {
-            Readiness.await(node, node.runtime(), READY_LIMIT, Health::ready);
-            return;
-        }
-        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == 1 ? 0 : current - 1);
+        int missingMax = running.size() == 1 ? Integer.MAX_VALUE : current - 2;
+        Predicate<Health> enough =
+                health -> health.serving() && health.missing().size() <= missingMax;
+        Readiness.await(node, node.runtime(), READY_LIMIT, running.size() == current ? Health::ready : enough);
     }
 
     private String currentId(String id) {

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until a new node can reach a quorum, and one other member has accepted its handshake. A node that lost its data
- * must not serve reads before another member could report the loss.
+ * Waits until a new node can reach a quorum, and is linked to a majority of the members, counting itself. A node that
+ * lost its data must not serve reads before another member could report the loss, and a minority of wrong clocks must
+ * not decide what has expired.
  *
  * <p>After the time limit the node serves anyway, as the first node of a stopped cluster finds no other. It fails only
  * if the cluster refused it, for example because another node with its id may still run.
@@ -33,11 +34,15 @@ public final class Readiness {
     /**
      * Waits until the node can serve, or the time limit has passed.
      *
-     * @param others the number of other members; 0 if none of them can answer
+     * @param others the number of other members
      * @throws UnavailableException if the cluster refused the node
      */
     public static void await(EmbeddedNode node, NodeRuntime runtime, Duration limit, int others) {
-        await(node, runtime, limit, health -> health.serving() && isLinked(health, others));
+        await(
+                node,
+                runtime,
+                limit,
+                health -> health.serving() && 2 * health.missing().size() <= others);
     }
 
     /**
@@ -103,10 +108,5 @@ public final class Readiness {
         } else {
             runtime.schedule(CHECK_READY_NANOS, () -> logWhenReady(node, runtime));
         }
-    }
-
-    /** Returns whether another member has accepted the node, or there is none. */
-    private static boolean isLinked(Health health, int others) {
-        return others == 0 || health.missing().size() < others;
     }
 }

@@ -78,12 +78,14 @@ final class Heartbeats {
                 .round(lowestMillis, routing.slowestMillis(services.runtime()), mayRise, routing.members().length == 1);
     }
 
-    /** Measures the round trip of a heartbeat and reads the member's clock, unless the heartbeat's time is forgotten. */
-    void answered(PeerLink link, long number, long wallMillis) {
+    /** Measures the round trip of a heartbeat and reads the clocks in its answer, unless the heartbeat's time is forgotten. */
+    void answered(PeerLink link, HandshakeResponse response) {
+        long number = response.number();
         if (number > Math.max(0, numbers.get() - sentNanos.length()) && number <= numbers.get()) {
             long tripNanos = services.runtime().nanoTime() - sentNanos.get(Math.floorMod(number, sentNanos.length()));
             link.heartbeatAnswered(tripNanos);
-            services.clock().heard(link.id(), wallMillis, tripNanos);
+            response.clocks().forEach((member, millis) -> services.clock().heardOf(member, millis, tripNanos));
+            services.clock().heard(link.id(), response.handshake().wallMillis(), tripNanos);
         }
     }
 
@@ -100,6 +102,16 @@ final class Heartbeats {
     Handshake next(PeerLink to, boolean isLinked) {
         return next(
                 isLinked, isLinked ? Collections.emptyMap() : services.stores().all());
+    }
+
+    /**
+     * Creates the answer to a heartbeat. A member that is not linked yet also receives the clocks that this node knows,
+     * as it may have restarted and be unable to reach the others. Call it on the control lane.
+     */
+    HandshakeResponse answer(PeerLink to, Handshake asked, Verdict verdict, boolean isLinked) {
+        Map<String, Long> clocks =
+                isLinked ? Collections.emptyMap() : services.clock().readings();
+        return new HandshakeResponse(verdict, next(to, isLinked), asked.incarnationId(), asked.number(), clocks);
     }
 
     /** Creates the heartbeat of a round. It repeats the definitions of stores as long as the receiver has other ones. */
@@ -162,8 +174,7 @@ final class Heartbeats {
     void askBack(PeerLink link, Handshake handshake) {
         if (link.replyPending(true)) {
             String why = "its data directory is new to node " + services.id() + ", which is checking it";
-            link.sendUnlinked(new HandshakeResponse(
-                    Verdict.refused(why), next(link, false), handshake.incarnationId(), handshake.number()));
+            link.sendUnlinked(answer(link, handshake, Verdict.refused(why), false));
         } else {
             link.sendUnlinked(next(link, false));
         }

@@ -374,13 +374,7 @@ public final class MembershipService {
         String why = "node " + link + " of cluster " + ForeignText.sanitize(theirs.cluster())
                 + " has answered, but this is " + states.cluster();
         if (message instanceof Handshake) {
-            link.answer(
-                    theirs,
-                    new HandshakeResponse(
-                            Verdict.refused(why),
-                            heartbeats.next(link, true),
-                            theirs.incarnationId(),
-                            theirs.number()));
+            link.answer(theirs, heartbeats.answer(link, theirs, Verdict.refused(why), true));
         } else if (!link.isLinked()) {
             refuse(link, why);
         }
@@ -424,9 +418,8 @@ public final class MembershipService {
             return;
         }
         Verdict verdict = judgement.verdict();
-        Handshake answer = heartbeats.next(
-                link, handshake.state().isLinked() && handshake.incarnationId() == link.incarnationId());
-        link.answer(handshake, new HandshakeResponse(verdict, answer, handshake.incarnationId(), handshake.number()));
+        boolean isLinked = handshake.state().isLinked() && handshake.incarnationId() == link.incarnationId();
+        link.answer(handshake, heartbeats.answer(link, handshake, verdict, isLinked));
         if (verdict.accepted()) {
             if (handshake.incarnationId() == link.incarnationId()) {
                 link.heard(handshake, services.runtime().nanoTime());
@@ -449,7 +442,7 @@ public final class MembershipService {
             return;
         }
         link.replyPending(false);
-        heartbeats.answered(link, response.number(), response.handshake().wallMillis());
+        heartbeats.answered(link, response);
         sendStateIfBehind(link, response.handshake());
         DataDirectoryRegistry.Judgement judgement = judge(link, response.handshake());
         if (!judgement.replaces().isEmpty()) {

@@ -3,6 +3,7 @@ package io.dynamo.core.peer;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.spi.NodeRuntime;
 import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,18 +104,15 @@ public interface RoutingTable {
     }
 
     /**
-     * Returns a wall-clock time that all members heard from have reached. One wrong clock must not remove anything, so
-     * time does not advance until this node has heard from another member.
+     * Returns a wall-clock time that all members heard from have reached. A minority of wrong clocks must not remove
+     * anything, so time does not advance until this node knows the clocks of a majority.
      */
     default long slowestMillis(NodeRuntime runtime) {
-        long nowNanos = runtime.nanoTime();
         Peer[] members = preferenceList(0);
-        long others = Arrays.stream(members)
-                .filter(member -> !member.isSelf())
-                .mapToLong(member -> member.wallMillis(nowNanos))
+        LongSummaryStatistics clocks = Arrays.stream(members)
+                .mapToLong(member -> member.isSelf() ? runtime.wallMillis() : member.wallMillis(runtime.nanoTime()))
                 .filter(millis -> millis != 0)
-                .min()
-                .orElse(members.length == 1 ? Long.MAX_VALUE : 0);
-        return Math.min(runtime.wallMillis(), others);
+                .summaryStatistics();
+        return 2 * clocks.getCount() > members.length ? Math.min(runtime.wallMillis(), clocks.getMin()) : 0;
     }
 }

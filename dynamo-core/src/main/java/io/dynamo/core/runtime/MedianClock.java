@@ -47,6 +47,20 @@ public final class MedianClock {
         publish();
     }
 
+    /** Returns the current time on each other clock that this node knows. Call it on the control lane. */
+    public Map<String, Long> readings() {
+        Map<String, Long> readings = new TreeMap<>(offsetsMillis);
+        readings.replaceAll((member, offset) -> monotonicMillis() + offset);
+        return readings;
+    }
+
+    /** Records another member's reading of a clock, unless this node knows that clock already. */
+    public void heardOf(String member, long wallMillis, long roundTripNanos) {
+        if (!member.equals(node) && !offsetsMillis.containsKey(member)) {
+            heard(member, wallMillis, roundTripNanos);
+        }
+    }
+
     /** Forgets the clocks of former members, and wrong clocks that can no longer be read: they must not gain a majority. */
     public void retain(Collection<String> members, Predicate<String> isLinked) {
         long min = earliestMillis() - monotonicMillis() - skewMillisMax;

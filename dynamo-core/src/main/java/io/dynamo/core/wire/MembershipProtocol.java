@@ -124,8 +124,10 @@ public final class MembershipProtocol {
      *
      * @param answered the incarnation id in the handshake that this answers; other incarnations ignore it
      * @param number the number of the heartbeat that this answers
+     * @param clocks the responder's readings of the other members' wall clocks, in milliseconds; empty once linked
      */
-    public record HandshakeResponse(Verdict verdict, Handshake handshake, long answered, long number)
+    public record HandshakeResponse(
+            Verdict verdict, Handshake handshake, long answered, long number, Map<String, Long> clocks)
             implements Message.Notice {
 
         /**

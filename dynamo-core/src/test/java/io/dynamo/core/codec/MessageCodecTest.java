@@ -130,8 +130,8 @@ class MessageCodecTest {
                 new ReplicaAnswer("b", ReplicaAnswer.Status.NO_ANSWER, Duration.ofMillis(12), "too slow");
         List<Message> samples = new ArrayList<>(List.of(
                 HANDSHAKE,
-                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0, 0),
-                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0, 0),
+                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0, 0, Map.of()),
+                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0, 0, Map.of()),
                 new GetReplicaRequest("carts", KEY),
                 new GetReplicaResponse(SET),
                 new GetReplicaResponse(VersionSet.EMPTY),
@@ -301,8 +301,8 @@ class MessageCodecTest {
 
     private static List<Message> ofHeartbeats() {
         return List.of(
-                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0x2122_2324_2526_2728L, 0),
-                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0x2122_2324_2526_2728L, 300),
+                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0x2122_2324_2526_2728L, 0, Map.of()),
+                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0x2122_2324_2526_2728L, 300, Map.of()),
                 new Handshake(
                         "shop",
                         1,
@@ -334,7 +334,7 @@ class MessageCodecTest {
                 false,
                 List.of(new PurgeProgress(3, 9, 8), new PurgeProgress(300, 1, 0)));
         return List.of(
-                new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302),
+                new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302, Map.of()),
                 withState(told),
                 withState(new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of())));
     }
@@ -350,8 +350,9 @@ class MessageCodecTest {
 
     private static List<Message> ofThoseWhoAreBehind() {
         return List.of(
-                new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300),
-                new HandshakeResponse(Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301),
+                new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300, Map.of()),
+                new HandshakeResponse(
+                        Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301, Map.of()),
                 new Rejection(Rejection.Reason.RECOVERING, "why"),
                 new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
@@ -518,6 +519,6 @@ class MessageCodecTest {
         samples.add(new AskResponse(AdminResponse.newBuilder()
                 .setStatus(NodeStatus.newBuilder().setId("a").putUnlinked("c", "why"))
                 .build()));
-        samples.add(new HandshakeResponse(Verdict.removed("c"), HANDSHAKE, 1, 2));
+        samples.add(new HandshakeResponse(Verdict.removed("c"), HANDSHAKE, 1, 2, Map.of("b", 3L)));
     }
 }

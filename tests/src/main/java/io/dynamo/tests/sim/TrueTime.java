@@ -10,9 +10,7 @@ import io.dynamo.testkit.internal.VirtualCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Bounds the time by which the cluster may set and judge expiry. A clock that is far from the others does not widen the
@@ -26,8 +24,8 @@ final class TrueTime {
 
     private final VirtualCluster cluster;
     private final long marginMillis;
-    // The members that each process has been linked to, by node and run.
-    private final Map<String, Set<String>> reached = new TreeMap<>();
+    // The members that each process knows the clocks of, and since when, by node and run.
+    private final Map<String, Map<String, Long>> reached = new TreeMap<>();
     private long slowestMillis;
     private long fastestMillis;
     private long doubtedUntilNanos = -1;
@@ -77,15 +75,28 @@ final class TrueTime {
         if (core == null) {
             return true;
         }
-        Set<String> known = reached.computeIfAbsent(id + cluster.machine(id).runs, run -> new TreeSet<>(List.of(id)));
-        known.removeAll(cluster.members().gone());
-        boolean knows = known.stream().filter(other -> !jumped.contains(other)).count() > jumped.size();
+        long nanos = cluster.scheduler().nowNanos();
+        Map<String, Long> known = knownTo(id);
+        long startNanos = known.computeIfAbsent(id, self -> nanos);
+        known.keySet().removeAll(cluster.members().gone());
+        boolean knows =
+                known.keySet().stream().filter(other -> !jumped.contains(other)).count() > jumped.size();
         for (Peer peer : core.routing().preferenceList(0)) {
-            if (peer.isLinked()) {
-                known.add(peer.id());
+            if (peer.isLinked() && !peer.isSelf()) {
+                known.putIfAbsent(peer.id(), nanos);
+                // The peer has passed on at least the clocks that it knew before this process started.
+                knownTo(peer.id()).forEach((other, sinceNanos) -> {
+                    if (sinceNanos < startNanos) {
+                        known.putIfAbsent(other, nanos);
+                    }
+                });
             }
         }
         return knows;
+    }
+
+    private Map<String, Long> knownTo(String id) {
+        return reached.computeIfAbsent(id + cluster.machine(id).runs, run -> new TreeMap<>());
     }
 
     /** Returns whether any node may have followed a wrong clock since a time. */

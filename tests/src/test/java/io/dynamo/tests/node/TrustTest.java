@@ -88,7 +88,7 @@ class TrustTest {
                 .orElseThrow();
         removeC();
 
-        sendToA("c", new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE));
+        sendToA("c", new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
 
         assertThat(cluster.node("a").health().live()).isTrue();
     }
@@ -187,7 +187,7 @@ class TrustTest {
         cluster.network.transport(name, address.port()).start(received::add);
 
         sendToA(name, ofC);
-        sendToA(name, new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE));
+        sendToA(name, new HandshakeResponse(Verdict.fatal("stop"), ofC, a().incarnationId(), Long.MAX_VALUE, Map.of()));
         sendToA("b", new GossipMessage(0, 0, Map.of(name, address)));
         byte[] forged = ClusterStateCodec.encode(before.moved(name, address).overruling());
         sendToA(name, new ClusterStateMessage("dynamo", forged, "", new byte[32]));
