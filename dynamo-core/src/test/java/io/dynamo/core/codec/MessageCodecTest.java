@@ -92,6 +92,7 @@ import org.junit.jupiter.api.Test;
  */
 class MessageCodecTest {
 
+    private static final long INCARNATION = 0x2122_2324_2526_2728L;
     private static final Path GOLDEN = Path.of("src", "test", "resources", "golden", "messages.txt");
     private static final byte[] KEY = "cart-1".getBytes(StandardCharsets.UTF_8);
     private static final Actor ACTOR = new Actor(1, 2, 3);
@@ -301,8 +302,8 @@ class MessageCodecTest {
 
     private static List<Message> ofHeartbeats() {
         return List.of(
-                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, 0x2122_2324_2526_2728L, 0, Map.of()),
-                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, 0x2122_2324_2526_2728L, 300, Map.of()),
+                new HandshakeResponse(Verdict.fatal("wiped"), HANDSHAKE, INCARNATION, 0, Map.of()),
+                new HandshakeResponse(Verdict.ACCEPTED, HANDSHAKE, INCARNATION, 300, Map.of()),
                 new Handshake(
                         "shop",
                         1,
@@ -334,7 +335,7 @@ class MessageCodecTest {
                 false,
                 List.of(new PurgeProgress(3, 9, 8), new PurgeProgress(300, 1, 0)));
         return List.of(
-                new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, 0x2122_2324_2526_2728L, 302, Map.of()),
+                new HandshakeResponse(Verdict.rolledBack("you"), HANDSHAKE, INCARNATION, 302, Map.of()),
                 withState(told),
                 withState(new Handshake.DirectoryState(0, StartupCheckpoint.NOTHING, 0, false, true, List.of())));
     }
@@ -350,9 +351,8 @@ class MessageCodecTest {
 
     private static List<Message> ofThoseWhoAreBehind() {
         return List.of(
-                new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, 0x2122_2324_2526_2728L, 300, Map.of()),
-                new HandshakeResponse(
-                        Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, 0x2122_2324_2526_2728L, 301, Map.of()),
+                new HandshakeResponse(Verdict.DATA_LOST, HANDSHAKE, INCARNATION, 300, Map.of()),
+                new HandshakeResponse(Verdict.refusedAfterLoss("who are you?"), HANDSHAKE, INCARNATION, 301, Map.of()),
                 new Rejection(Rejection.Reason.RECOVERING, "why"),
                 new CompareTreesResponse(CompareTreesResponse.State.READY, List.of(), true, PartitionSummary.EMPTY));
     }
@@ -422,8 +422,7 @@ class MessageCodecTest {
 
     @Test
     void everyKindOfMessage_hasASample() {
-        Set<Class<?>> sampled = new LinkedHashSet<>();
-        samples().forEach(sample -> sampled.add(sample.getClass()));
+        Set<Class<?>> sampled = new LinkedHashSet<>(Fields.map(samples(), Message::getClass));
         assertThat(sampled).containsExactlyInAnyOrderElementsOf(leaves(Message.class));
     }
 
