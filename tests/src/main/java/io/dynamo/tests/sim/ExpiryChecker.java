@@ -239,7 +239,10 @@ final class ExpiryChecker {
             if (known.winsOver(shown)
                     && isExecutedOnce(shown)
                     && !isFarAhead(known, shown)
-                    && !mayBeReplaced(key, known, context)) {
+                    && !mayBeReplaced(key, known, context)
+                    && !exemptions.applies(
+                            Exemption.NO_MAJORITY_OF_CLOCKS,
+                            time.wasInDoubtSince(0) && ledger.after(key, known).contains(shown))) {
                 violated.accept("I12 " + key + ": value #" + ledger.numberOf(shown) + " was read although #"
                         + ledger.numberOf(known) + " is known, which wins although it expires");
             }

@@ -103,7 +103,8 @@ final class InvariantChecker {
                 this::violated);
         cluster.network()
                 .tap((from, to, frame) -> ledger.sent(SimulatedSettings.idOf(from), SimulatedSettings.idOf(to), frame));
-        this.pruning = new PruningChecker(cluster, disks, ledger, this::violated);
+        this.pruning =
+                new PruningChecker(cluster, disks, ledger, SimulatedSettings.clockSkewMax(profile), this::violated);
         this.purges = new PurgeChecker(cluster, disks, pruning, this::violated);
         this.hints = new HintChecker(cluster, shape.synced(), ledger, this::forgotten, this::violated);
         LateRepeats repeats = new LateRepeats(cluster, history::storedLate);

@@ -10,6 +10,7 @@ import io.dynamo.spi.WriteBatch;
 import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +33,7 @@ final class PruningChecker {
     private final VirtualCluster cluster;
     private final Disks disks;
     private final DotLedger ledger;
+    private final Duration skewMax;
     private final Consumer<String> violated;
     private final Map<String, List<Pruning>> prunings = new TreeMap<>();
     // Records, by node and key, whose removal may still be on its way to a slow disk.
@@ -40,10 +42,11 @@ final class PruningChecker {
     /** The entries that a node pruned from a key. */
     private record Pruning(String node, long atNanos, CausalContext entries) {}
 
-    PruningChecker(VirtualCluster cluster, Disks disks, DotLedger ledger, Consumer<String> violated) {
+    PruningChecker(VirtualCluster cluster, Disks disks, DotLedger ledger, Duration skewMax, Consumer<String> violated) {
         this.cluster = cluster;
         this.disks = disks;
         this.ledger = ledger;
+        this.skewMax = skewMax;
         this.violated = violated;
     }
 
@@ -122,7 +125,10 @@ final class PruningChecker {
         for (Actor actor : pruned.actors()) {
             for (Version version : ledger.createdBy(actor)) {
                 long ageMillis = wallMillis - version.writeId().epochMillis();
-                if (pruned.contains(version.dot()) && ageMillis < SimulatedSettings.PRUNING_ID_TTL.toMillis()) {
+                // Nodes refuse a write id that is too far ahead, as after a clock was corrected.
+                if (pruned.contains(version.dot())
+                        && -ageMillis <= skewMax.toMillis()
+                        && ageMillis < SimulatedSettings.PRUNING_ID_TTL.toMillis()) {
                     violated.accept("I3 " + key + ": " + node + " prunes " + version.dot() + ", and write "
                             + version.writeId() + ", which created it, may still be repeated");
                 }
