@@ -1,4 +1,4 @@
-package io.dynamo.examples.cart;
+package io.dynamo.tests.repository;
 
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks all modules for package cycles. It is here because only this example depends on all modules. */
+/** Checks the library modules for package cycles. */
 @AnalyzeClasses(packages = "io.dynamo", importOptions = ImportOption.DoNotIncludeTests.class)
 class PackageCyclesTest {
 
