@@ -51,7 +51,7 @@
     <!-- Every compiler warning fails on 17. Newer compilers know more warnings, and only report them: see the profile. -->
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
-    <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in CONTRIBUTING.md. -->
+    <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->
     <errorprone.off>-Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF</errorprone.off>
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.jdk>jdk-non-portable</forbidden.jdk>
@@ -60,7 +60,9 @@
     <!-- Most tests end before the optimizing compiler pays off. Long simulations take twice as long without it. -->
     <it.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</it.jit>
     <test.jit>${it.jit}</test.jit>
-    <test.jvm>-Xmx${test.heap} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.awt.headless=true -Dtest.tier=${test.tier} -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=${test.quiet}</test.jvm>
+    <test.jvm>-Xmx${test.heap} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.awt.headless=true -Dtest.tier=${test.tier} -Djunit.jupiter.extensions.autodetection.enabled=true -Ddynamo.test.quiet=${test.quiet} ${test.agent}</test.jvm>
+    <!-- Set by .ci/coverage. -->
+    <test.agent />
     <test.quiet>true</test.quiet>
     <!-- The first tier of tests. The profiles "deep" and "nightly" are the other two: see CONTRIBUTING.md. -->
     <test.tier>fast</test.tier>
@@ -437,7 +439,7 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Compiler: every warning is an error; Error Prone and NullAway on main code. -->
+      <!-- Compiler: every warning is an error. The profile "lint" adds Error Prone and NullAway. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -456,25 +458,9 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
               <compilerArgs combine.children="append">
                 <arg>${javac.doclint}</arg>
                 <arg>-Xdoclint/package:-io.dynamo.internal,-io.dynamo.internal.*,-io.dynamo.proto</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <!-- One line, or javac reads it as several arguments. -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(target/generated-sources|testkit/contract)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.off}</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -531,48 +517,15 @@
         </executions>
       </plugin>
 
-      <!-- Format: mvn spotless:apply. No git ratchet, so that every file is judged in every checkout. -->
+      <!-- "install" attaches the sources, so that an IDE shows the javadoc. -->
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless.version}</version>
-        <configuration>
-          <lineEndings>UNIX</lineEndings>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>${palantir-java-format.version}</version>
-            </palantirJavaFormat>
-            <removeUnusedImports />
-            <trimTrailingWhitespace />
-            <endWithNewline />
-          </java>
-          <formats>
-            <format>
-              <includes>
-                <include>pom.xml</include>
-                <include>*.md</include>
-                <include>src/**/*.proto</include>
-                <include>src/**/*.conf</include>
-                <include>src/**/*.properties</include>
-                <include>src/**/*.xml</include>
-                <include>src/**/*.html</include>
-                <include>src/**/*.css</include>
-                <include>src/**/*.js</include>
-              </includes>
-              <trimTrailingWhitespace />
-              <endWithNewline />
-            </format>
-          </formats>
-        </configuration>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
         <executions>
           <execution>
-            <id>format</id>
-            <phase>verify</phase>
+            <phase>pre-integration-test</phase>
             <goals>
-              <goal>check</goal>
+              <goal>jar-no-fork</goal>
             </goals>
           </execution>
         </executions>
@@ -690,6 +643,100 @@
         <javac.failOnWarning>false</javac.failOnWarning>
       </properties>
     </profile>
+    <!-- The checks that depend on compiler internals. CI and contributors run them on JDK 17. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <!-- Classes of an earlier build would not be compiled again, and so not be checked. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- One line, or javac reads it as several arguments. -->
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(target/generated-sources|testkit/contract)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.off}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Format: mvn -Plint spotless:apply. No git ratchet, so that every file is judged in every checkout. -->
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>${spotless.version}</version>
+            <configuration>
+              <lineEndings>UNIX</lineEndings>
+              <java>
+                <includes>
+                  <include>src/*/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>${palantir-java-format.version}</version>
+                </palantirJavaFormat>
+                <removeUnusedImports />
+                <trimTrailingWhitespace />
+                <endWithNewline />
+              </java>
+              <formats>
+                <format>
+                  <includes>
+                    <include>pom.xml</include>
+                    <include>*.md</include>
+                    <include>src/**/*.proto</include>
+                    <include>src/**/*.conf</include>
+                    <include>src/**/*.properties</include>
+                    <include>src/**/*.xml</include>
+                    <include>src/**/*.html</include>
+                    <include>src/**/*.css</include>
+                    <include>src/**/*.js</include>
+                  </includes>
+                  <trimTrailingWhitespace />
+                  <endWithNewline />
+                </format>
+              </formats>
+            </configuration>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Seeds, planted bugs, processes, browser and containers. Repeats nothing of the first tier, nor its gates. -->
     <profile>
       <id>deep</id>
@@ -700,7 +747,6 @@
         <enforcer.skip>true</enforcer.skip>
         <forbidden.output.skip>true</forbidden.output.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- What takes too long for every push. -->
@@ -713,7 +759,6 @@
         <enforcer.skip>true</enforcer.skip>
         <forbidden.output.skip>true</forbidden.output.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- Writes what Maven Central asks for to target/release: see "Releasing" in CONTRIBUTING.md. -->
@@ -778,17 +823,6 @@
                   <excludedGroups>io\.dynamo</excludedGroups>
                   <failOnMissing>true</failOnMissing>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>

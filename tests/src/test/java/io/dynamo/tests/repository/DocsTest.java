@@ -125,7 +125,7 @@ class DocsTest {
     void testCommand_ofTheReadme_isWhatCiRunsFirst() {
         List<String> commands = Repository.read(document(".ci/run"))
                 .lines()
-                .filter(line -> line.startsWith("mvn "))
+                .filter(line -> line.startsWith("mvn ") && !line.contains("-DskipTests"))
                 .toList();
 
         assertThat(Repository.read(document("README.md"))).contains("```sh\n" + commands.get(0) + "\n```");
