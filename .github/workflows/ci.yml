@@ -17,7 +17,8 @@ jobs:
       matrix:
         script: >-
           ${{ fromJSON(github.event_name != 'schedule' && '["run"]' || '["setup && .ci/check-release", "nightly library",
-          "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples"]') }}
+          "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
+          "nightly portability", "nightly coverage"]') }}
     runs-on: ubuntu-latest
     # The scripts install Debian's packages, and start a container engine of their own.
     container:
@@ -32,4 +33,33 @@ jobs:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates git procps
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
+      - if: matrix.script == 'nightly portability'
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - run: .ci/${{ matrix.script }}
+      - if: matrix.script == 'nightly coverage'
+        uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: target/coverage/report
+
+  # The README's test command on the platforms of our users.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, java: 25 }
+          - { os: windows-latest, java: 17 }
+          - { os: macos-latest, java: 21 }
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: mvn -B -ntp verify
