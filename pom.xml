@@ -52,7 +52,7 @@
     <javac.failOnWarning>true</javac.failOnWarning>
     <javac.doclint>-Xdoclint:none</javac.doclint>
     <!-- Checks of Error Prone that are switched off, each as -Xep:Name:OFF, with the reason in docs/internals/gates.md. -->
-    <errorprone.off>-Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF</errorprone.off>
+    <errorprone.off>-Xep:ReferenceEquality:OFF</errorprone.off>
     <forbidden.output.skip>false</forbidden.output.skip>
     <forbidden.jdk>jdk-non-portable</forbidden.jdk>
     <forbidden.dir>${maven.multiModuleProjectDirectory}/.ci/forbidden</forbidden.dir>

@@ -72,7 +72,7 @@ final class DocumentWriter {
 
     /** A slow read is awaited only if the document has grown in spite of earlier ones, and the last one succeeded. */
     boolean shouldAwaitRead(Document document) {
-        return !areReadsSlow || completeMillis != 0 && document.unsettled() > UNSETTLED_MAX;
+        return !areReadsSlow || (completeMillis != 0 && document.unsettled() > UNSETTLED_MAX);
     }
 
     boolean wasLastReadFast() {
@@ -90,7 +90,7 @@ final class DocumentWriter {
      */
     void readUpTo(long beforeMillis, long startNanos) {
         // A read that fails at once says nothing about distance.
-        areReadsSlow = stores.runtime.nanoTime() - startNanos > SLOW_NANOS || areReadsSlow && beforeMillis == 0;
+        areReadsSlow = stores.runtime.nanoTime() - startNanos > SLOW_NANOS || (areReadsSlow && beforeMillis == 0);
         completeMillis = beforeMillis;
         pausedUntilNanos = stores.runtime.nanoTime() + PAUSE_NANOS;
     }

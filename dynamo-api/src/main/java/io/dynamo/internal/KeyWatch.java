@@ -104,7 +104,7 @@ public final class KeyWatch<V, T> implements Watch {
             witnesses = read.answered();
             isUnanimous = read.isConverged();
         }
-        wasEmpty = read.values().isEmpty() || wasEmpty && !isNew;
+        wasEmpty = read.values().isEmpty() || (wasEmpty && !isNew);
         seen = read.context();
         // A value outlasts its end if the node's clock is behind. Then each wait is twice as long as the one before.
         long nanos = read.values().stream()

@@ -101,7 +101,7 @@ final class RingCache {
                         throw new SecurityException(e.getStatus().getDescription(), e);
                     }
                     // Retrying does not fix a certificate error.
-                    asksAgain |= waits && !(e.getCause() instanceof SSLException)
+                    asksAgain |= (waits && !(e.getCause() instanceof SSLException))
                             || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
                     tries.add(new ReplicaAnswer(
                             seed.host() + ":" + seed.port(),
@@ -144,7 +144,7 @@ final class RingCache {
         boolean neverConnected = cause instanceof ConnectException
                 || cause instanceof NoRouteToHostException
                 || cause instanceof UnknownHostException;
-        return cause instanceof IOException && !neverConnected
+        return (cause instanceof IOException && !neverConnected)
                 || "Network closed for unknown reason".equals(status.getDescription());
     }
 

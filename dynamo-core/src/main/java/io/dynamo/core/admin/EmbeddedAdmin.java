@@ -197,8 +197,8 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection {
 
     /** Checks a change against the state being voted on: two changes that are each safe may be unsafe together. */
     private CompletableFuture<ClusterState> judge(ClusterChange change, Preview preview) {
-        boolean isForced = change instanceof MemberChange members && members.isForced()
-                || change instanceof StoreDrop drop && drop.isForced();
+        boolean isForced = (change instanceof MemberChange members && members.isForced())
+                || (change instanceof StoreDrop drop && drop.isForced());
         String refused = change instanceof StoreQuorum
                 ? "refused until there is room: "
                 : "refused unless forced (--force, or " + change.getClass().getSimpleName() + ".forced()): ";

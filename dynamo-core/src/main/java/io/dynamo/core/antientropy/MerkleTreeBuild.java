@@ -62,7 +62,7 @@ final class MerkleTreeBuild {
     }
 
     private boolean hasPassed(StoredKey key) {
-        return isDone || isCounted && Arrays.compareUnsigned(key.treeKey(), next) < 0;
+        return isDone || (isCounted && Arrays.compareUnsigned(key.treeKey(), next) < 0);
     }
 
     private boolean read(int entriesMax) {

@@ -148,7 +148,7 @@ final class RecordSync {
                 return;
             }
             Tombstones.Candidate missed = antiEntropy.tombstones.missed(key, known, answer.set());
-            if (!answer.pruned().isEmpty() || missed != null && !missed.isPurge()) {
+            if (!answer.pruned().isEmpty() || (missed != null && !missed.isPurge())) {
                 // Only vector entries are removed now: the next exchange compares the versions.
                 isAllHere = false;
                 isAllThere = false;

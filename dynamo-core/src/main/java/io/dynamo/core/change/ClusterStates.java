@@ -167,7 +167,7 @@ public final class ClusterStates {
                 && ids.stream()
                         .map(links::get)
                         .allMatch(link -> link != null
-                                && (link.isSelf() || link.isLinked() && link.clusterState() == state.number()));
+                                && (link.isSelf() || (link.isLinked() && link.clusterState() == state.number())));
     }
 
     /** Starts to lead changes; {@code catchingUp} says whether this node has data to recover or to hand off. */
@@ -291,8 +291,9 @@ public final class ClusterStates {
      */
     static boolean isAfter(ClusterState state, ClusterState other) {
         return state.number() > other.number()
-                || state.number() == other.number()
-                        && Arrays.compareUnsigned(ClusterStateCodec.encode(state), ClusterStateCodec.encode(other)) > 0;
+                || (state.number() == other.number()
+                        && Arrays.compareUnsigned(ClusterStateCodec.encode(state), ClusterStateCodec.encode(other))
+                                > 0);
     }
 
     /** Runs every 200 ms. */

@@ -147,7 +147,9 @@ final class JoinRequestHandler {
     /** Answers a member that has no data, unless a node with its id runs at another address. That needs no vote. */
     private void readmit(String member, JoinRequest request) {
         PeerLink link = links.byId().get(member);
-        if (link == null || !link.isLinked() || !link.isSelf() && link.address().equals(request.address())) {
+        if (link == null
+                || !link.isLinked()
+                || (!link.isSelf() && link.address().equals(request.address()))) {
             sendState(request.address(), states.current());
         } else if (link.isSelf()) {
             refuse(member, request, taken(member));

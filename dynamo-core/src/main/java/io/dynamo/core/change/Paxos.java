@@ -249,7 +249,7 @@ final class Paxos {
                 || response.number() != proposal.number
                 || response.round() != proposal.round
                 || response.hasState() != proposal.isSecondPhase
-                || response.acceptedRound() > 0 && isDamaged(response.accepted(), proposal.number)) {
+                || (response.acceptedRound() > 0 && isDamaged(response.accepted(), proposal.number))) {
             return;
         }
         if (!response.isGranted()) {

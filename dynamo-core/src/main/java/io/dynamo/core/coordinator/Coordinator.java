@@ -93,7 +93,7 @@ public final class Coordinator {
         ReadRequest read = new ReadRequest(this, store, key, plan, result, null);
         boolean all = plan.askAll() || random.nextDouble() < settings.repairSample();
         // Callers choose R = 1 for cheap reads, so these are never sampled for read repair.
-        read.start(plan.askAll() || all && plan.r() > 1 ? read.targetCount() : plan.r());
+        read.start(plan.askAll() || (all && plan.r() > 1) ? read.targetCount() : plan.r());
     }
 
     /**

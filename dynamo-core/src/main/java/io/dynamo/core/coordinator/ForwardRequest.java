@@ -276,7 +276,7 @@ final class ForwardRequest extends CoordinatedRequest {
             }
             case WRITE_ID -> {
                 // A retry looks too old to a clock that is ahead. A new write is refused only if its id is taken.
-                if (isLast() || !mayBeMinted && !command.isRetry()) {
+                if (isLast() || (!mayBeMinted && !command.isRetry())) {
                     refuseId(answer.reason());
                 } else {
                     next(answer.reason());
@@ -377,7 +377,7 @@ final class ForwardRequest extends CoordinatedRequest {
             tried.add(new ReplicaAnswer(
                     coordinators[place].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
             end(unconfirmed("", Outcome.UNKNOWN));
-        } else if (sendsToThis * waitNanos() >= 2 * retryNanos && !isLast() || !send()) {
+        } else if ((sendsToThis * waitNanos() >= 2 * retryNanos && !isLast()) || !send()) {
             next("");
         }
     }

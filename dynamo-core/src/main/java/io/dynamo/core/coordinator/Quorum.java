@@ -247,7 +247,7 @@ final class Quorum {
         }
         return call.isOk()
                 || call.status == Status.UNREACHABLE
-                || call.isOpen() && (!owner.isLinked() || call.isOverdue && owner.isSuspected());
+                || (call.isOpen() && (!owner.isLinked() || (call.isOverdue && owner.isSuspected())));
     }
 
     private static boolean isOwnerIn(PreferenceList list, ReplicaCall call) {
@@ -293,7 +293,7 @@ final class Quorum {
     }
 
     private boolean coversAnother(ReplicaCall call, PreferenceList list, boolean[] isCovered) {
-        if (call.status != Status.HINTED || call.isLost() || list.isOwner(call.peer) && hasAcknowledged(call.peer)) {
+        if (call.status != Status.HINTED || call.isLost() || (list.isOwner(call.peer) && hasAcknowledged(call.peer))) {
             return false;
         }
         for (int rank = 0; rank < isCovered.length; rank++) {
@@ -367,7 +367,7 @@ final class Quorum {
     private String whyNotCounted(ReplicaCall call, PreferenceList list, boolean ownersOnly) {
         // An owner of another list has stored no hint for this one.
         boolean isFallback =
-                call.status == Status.HINTED || call.status != Status.ACKNOWLEDGED && list.contains(call.peer);
+                call.status == Status.HINTED || (call.status != Status.ACKNOWLEDGED && list.contains(call.peer));
         if (!isOwnerIn(list, call) && (ownersOnly || !isFallback)) {
             return "it is not an owner";
         }

@@ -264,7 +264,7 @@ final class WriteRequest extends QuorumRequest {
             if (!quorum.hasAcknowledged(peer)) {
                 ReplicaCall call = quorum.callTo(peer);
                 open.add(peer.id());
-                if (!peer.isUp() || call != null && (call.isOverdue || call.status == Status.UNREACHABLE)) {
+                if (!peer.isUp() || (call != null && (call.isOverdue || call.status == Status.UNREACHABLE))) {
                     hintTargets.add(peer.id());
                 }
             }

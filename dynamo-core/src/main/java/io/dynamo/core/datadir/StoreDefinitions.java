@@ -136,7 +136,7 @@ public final class StoreDefinitions {
         int n = own == null ? settings.storeDefaults().n() : own;
         boolean isChanged = placement.quorums().stream()
                 .anyMatch(quorum -> quorum.store().equals(name)
-                        || own == null && quorum.store().isEmpty());
+                        || (own == null && quorum.store().isEmpty()));
         return stated.hasOwnN() && stated.n() != n && !isChanged
                 ? Optional.of(contradiction(name, "n = " + stated.n(), n) + ", or change N with the command quorum")
                 : Optional.empty();

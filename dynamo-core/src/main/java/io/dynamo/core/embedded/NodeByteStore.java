@@ -202,7 +202,7 @@ final class NodeByteStore implements ByteStore {
         long retentionMillis = settings.requests().idTtl().toMillis();
         long skewMillis = settings.requests().clockSkewMax().toMillis();
         // The coordinator judges the age of a retry, as it may know the first attempt.
-        if (-age > skewMillis || age > retentionMillis && !write.attempt().isRetry()) {
+        if (-age > skewMillis || (age > retentionMillis && !write.attempt().isRetry())) {
             throw new WriteIdException(
                     "write id " + write.id() + " is " + age + " ms old; allowed: up to write-id.retention = "
                             + retentionMillis + " ms, and ahead by up to clock.skew-max = " + skewMillis + " ms",

@@ -40,7 +40,7 @@ final class SessionTokens {
         // have been purged.
         boolean isFromTheFuture = newestMillis
                 > wallMillis.getAsLong() + settings.requests().clockSkewMax().toMillis();
-        boolean isExpired = newestMillis != 0 && newestMillis < lifetimeStartMillis || isFromTheFuture;
+        boolean isExpired = (newestMillis != 0 && newestMillis < lifetimeStartMillis) || isFromTheFuture;
         return new SessionGuarantee(seen.causal(), isExpired, lifetimeStartMillis);
     }
 }

@@ -61,7 +61,7 @@ public final class EventQueue {
 
     /** Adds an event, or counts it as lost if too many are waiting. */
     void add(NodeEvent event) {
-        if (isClosed || !isForAllKeys && isAboutOtherKey(event)) {
+        if (isClosed || (!isForAllKeys && isAboutOtherKey(event))) {
             return;
         }
         if (count.get() >= WAITING_MAX) {
@@ -75,11 +75,11 @@ public final class EventQueue {
     }
 
     private boolean isAboutOtherKey(NodeEvent event) {
-        return event instanceof RequestDone done && !watches(done.store(), done.key())
-                || event instanceof HintStored stored && !watches(stored.store(), stored.key())
-                || event instanceof HintDelivered delivered && !watches(delivered.store(), delivered.key())
-                || event instanceof HintRefused refused && !watches(refused.store(), refused.key())
-                || event instanceof TombstoneRemoved removed && !watches(removed.store(), removed.key());
+        return (event instanceof RequestDone done && !watches(done.store(), done.key()))
+                || (event instanceof HintStored stored && !watches(stored.store(), stored.key()))
+                || (event instanceof HintDelivered delivered && !watches(delivered.store(), delivered.key()))
+                || (event instanceof HintRefused refused && !watches(refused.store(), refused.key()))
+                || (event instanceof TombstoneRemoved removed && !watches(removed.store(), removed.key()));
     }
 
     /** The listener learns of a loss where it happened: before the first event after it. */

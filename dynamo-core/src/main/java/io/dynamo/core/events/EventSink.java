@@ -77,7 +77,7 @@ public final class EventSink {
         List<EventQueue> all = all();
         for (int i = 0; i < all.size(); i++) {
             EventQueue queue = all.get(i);
-            if (queue.isForAllKeys() || queue.isWatching() && queue.watches(key.toString())) {
+            if (queue.isForAllKeys() || (queue.isWatching() && queue.watches(key.toString()))) {
                 return true;
             }
         }

@@ -370,7 +370,9 @@ public final class Handoff {
         List<Peer> targets = new ArrayList<>(record.targets().size());
         for (String id : record.targets()) {
             Peer owner = owners.owner(record.key(), id);
-            if (owner == null || owner.isRemoved() && !mustStay || isNewPlacement && owners.isMoving(record.key())) {
+            if (owner == null
+                    || (owner.isRemoved() && !mustStay)
+                    || (isNewPlacement && owners.isMoving(record.key()))) {
                 // The owners have changed, or soon will: all of them get the hint in the next round.
                 pending.keepFor(record.key(), mustStay ? owners.ids(record.key()) : remaining(record.key()));
                 return;

@@ -52,7 +52,7 @@ final class HintRecount {
     boolean hasCounted(StoredKey key) {
         return partition < 0
                 || key.partition() < partition
-                || key.partition() == partition && Arrays.compareUnsigned(key.bytes(), next) < 0
+                || (key.partition() == partition && Arrays.compareUnsigned(key.bytes(), next) < 0)
                 || !partitions.get(key.partition())
                 || ahead.contains(key.bytes());
     }

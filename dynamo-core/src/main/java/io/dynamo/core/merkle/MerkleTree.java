@@ -52,8 +52,8 @@ public final class MerkleTree {
      * so that a tree does not alternate between two levels.
      */
     public boolean isOutgrown() {
-        return count > (long) FULL << (TreeNodeId.BITS * level) && level < LEVEL_MAX
-                || count < (long) SPARSE << (TreeNodeId.BITS * level) && level > 0;
+        return (count > (long) FULL << (TreeNodeId.BITS * level) && level < LEVEL_MAX)
+                || (count < (long) SPARSE << (TreeNodeId.BITS * level) && level > 0);
     }
 
     /**

@@ -27,12 +27,12 @@ public final class LatencyHistogram {
 
     private static int bucket(long nanos) {
         int doublings = Long.SIZE - 1 - Long.numberOfLeadingZeros(nanos);
-        return doublings * BUCKETS + (int) (nanos >>> doublings - BUCKET_BITS & BUCKETS - 1);
+        return doublings * BUCKETS + (int) ((nanos >>> (doublings - BUCKET_BITS)) & (BUCKETS - 1));
     }
 
     private static long end(int bucket) {
         int doublings = bucket / BUCKETS;
-        return doublings < BUCKET_BITS ? BUCKETS : (long) (BUCKETS + bucket % BUCKETS + 1) << doublings - BUCKET_BITS;
+        return doublings < BUCKET_BITS ? BUCKETS : (long) (BUCKETS + bucket % BUCKETS + 1) << (doublings - BUCKET_BITS);
     }
 
     /** Returns the counts that are not 0, by the upper end of their bucket. */

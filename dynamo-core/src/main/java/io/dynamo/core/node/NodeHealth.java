@@ -80,7 +80,7 @@ final class NodeHealth {
         boolean isLeaving = self != null
                 && self.standing() == ClusterState.Standing.LEAVING
                 && state.phase() == ClusterState.Phase.SWITCHING;
-        return membership.peers().stream().anyMatch(peer -> !peer.isLinked()) || isLeaving && hints.mayHaveAny();
+        return membership.peers().stream().anyMatch(peer -> !peer.isLinked()) || (isLeaving && hints.mayHaveAny());
     }
 
     /**

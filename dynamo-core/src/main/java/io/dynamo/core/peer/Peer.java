@@ -19,7 +19,7 @@ public interface Peer {
      * @return true for self
      */
     default boolean isUp() {
-        return isSelf() || isLinked() && !isSuspected();
+        return isSelf() || (isLinked() && !isSuspected());
     }
 
     /**

@@ -48,7 +48,7 @@ final class PendingRequestTable {
 
     /** Returns an id that no request has. */
     long nextId() {
-        return ++sequence << SLOT_BITS + LANE_BITS | lane;
+        return ++sequence << (SLOT_BITS + LANE_BITS) | lane;
     }
 
     @Nullable

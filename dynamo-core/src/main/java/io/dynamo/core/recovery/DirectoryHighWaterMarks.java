@@ -42,7 +42,7 @@ public final class DirectoryHighWaterMarks {
         /** Unknown states (0) are never earlier. */
         boolean isLaterThan(long foundMillis, long foundCommits) {
             return foundMillis != 0
-                    && (startedMillis > foundMillis || startedMillis == foundMillis && commits > foundCommits);
+                    && (startedMillis > foundMillis || (startedMillis == foundMillis && commits > foundCommits));
         }
 
         byte[] bytes() {
@@ -82,8 +82,8 @@ public final class DirectoryHighWaterMarks {
         }
         return known.isLaterThan(checkpoint.startedMillis(), checkpoint.commits())
                 // States recorded since then are of incarnations that did not reach all members.
-                || known.startedMillis() < checkpoint.sinceMillis()
-                        && known.isLaterThan(checkpoint.earlierMillis(), checkpoint.earlierCommits());
+                || (known.startedMillis() < checkpoint.sinceMillis()
+                        && known.isLaterThan(checkpoint.earlierMillis(), checkpoint.earlierCommits()));
     }
 
     /** Records the state that a member reports. */

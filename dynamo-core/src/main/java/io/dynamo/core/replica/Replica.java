@@ -191,8 +191,8 @@ public final class Replica {
                     .withHint(record.hint().with(role.targets(), runtime.wallMillis()));
             boolean isNew = record == StoredRecord.NONE && !incoming.isEmpty();
             boolean isUnchanged =
-                    merged == record || !role.isFallback() && undoesDrop(record.set(), merged.set(), store);
-            if (isUnchanged && !store.isRaised() || isNew && purged.wasPurged(key, incoming)) {
+                    merged == record || (!role.isFallback() && undoesDrop(record.set(), merged.set(), store));
+            if ((isUnchanged && !store.isRaised()) || (isNew && purged.wasPurged(key, incoming))) {
                 staged.whenDurable(key, done);
             } else {
                 cacheRewritten(key, record);

@@ -66,7 +66,7 @@ final class UncommittedRecords {
     /** Runs a callback when the record of a key is as durable as its store promises. */
     void whenDurable(StoredKey key, Consumer<@Nullable StorageException> done) {
         Uncommitted uncommitted = staged(owned.owns(key)).get(key);
-        if (uncommitted == null || uncommitted.isAhead() && uncommitted.batch().isAccepted) {
+        if (uncommitted == null || (uncommitted.isAhead() && uncommitted.batch().isAccepted)) {
             done.accept(null);
         } else if (uncommitted.isAhead()) {
             uncommitted.batch().awaitingAcceptance.add(done);

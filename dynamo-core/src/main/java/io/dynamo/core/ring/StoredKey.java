@@ -94,7 +94,7 @@ public final class StoredKey {
      * @return the first key after it; null for the last possible partition
      */
     public static byte @Nullable [] endOfPartition(int partition) {
-        return partition == (1 << Byte.SIZE * PARTITION_BYTES) - 1 ? null : partitionRange(partition + 1);
+        return partition == (1 << (Byte.SIZE * PARTITION_BYTES)) - 1 ? null : partitionRange(partition + 1);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class StoredKey {
 
     /** Returns the partition that a key of the engine belongs to. */
     public static int partitionOf(byte[] key) {
-        return (key[0] & 0xff) << Byte.SIZE | key[1] & 0xff;
+        return (key[0] & 0xff) << Byte.SIZE | (key[1] & 0xff);
     }
 
     /** Returns the next possible key of the engine: the same with a zero byte appended. */
@@ -232,7 +232,7 @@ public final class StoredKey {
     @Override
     public boolean equals(Object other) {
         return this == other
-                || other instanceof StoredKey that && hash == that.hash && Arrays.equals(bytes, that.bytes);
+                || (other instanceof StoredKey that && hash == that.hash && Arrays.equals(bytes, that.bytes));
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class PerPartition<V> {
     private int slot(int partition) {
         int mask = numbers.length - 1;
         // Partition numbers of one lane are equal modulo the number of lanes: use the high bits of the product.
-        int slot = partition * 0x9E3779B9 >>> Integer.numberOfLeadingZeros(mask);
+        int slot = (partition * 0x9E3779B9) >>> Integer.numberOfLeadingZeros(mask);
         while (numbers[slot] != partition && numbers[slot] != FREE) {
             slot = slot + 1 & mask;
         }

@@ -133,7 +133,7 @@ final class EntryArena {
         return chunk[offset] << 24
                 | (chunk[offset + 1] & 0xff) << 16
                 | (chunk[offset + 2] & 0xff) << 8
-                | chunk[offset + 3] & 0xff;
+                | (chunk[offset + 3] & 0xff);
     }
 
     // ---- writing

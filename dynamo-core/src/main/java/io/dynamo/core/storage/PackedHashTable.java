@@ -43,7 +43,7 @@ final class PackedHashTable {
             // This order leaves the table intact if memory runs out.
             long address = entryArena.append(key, value);
             makeRoom();
-            index[freePlace(index, hash)] = hash & ~ADDRESS | address;
+            index[freePlace(index, hash)] = (hash & ~ADDRESS) | address;
             placesTaken++;
             count++;
             return -1;
@@ -51,7 +51,7 @@ final class PackedHashTable {
         long before = index[place] & ADDRESS;
         int lengthBefore = entryArena.valueLength(before);
         if (!entryArena.replace(before, value)) {
-            index[place] = hash & ~ADDRESS | entryArena.append(key, value);
+            index[place] = (hash & ~ADDRESS) | entryArena.append(key, value);
             release(before);
         }
         return lengthBefore;
@@ -129,7 +129,8 @@ final class PackedHashTable {
         long[] freshIndex = indexFor(count);
         for (long entry : index) {
             if (isEntry(entry)) {
-                freshIndex[freePlace(freshIndex, entry)] = entry & ~ADDRESS | fresh.append(entryArena, entry & ADDRESS);
+                freshIndex[freePlace(freshIndex, entry)] =
+                        (entry & ~ADDRESS) | fresh.append(entryArena, entry & ADDRESS);
             }
         }
         entryArena = fresh;
@@ -196,7 +197,7 @@ final class PackedHashTable {
         }
         long rest = 0;
         for (; next < key.length; next++) {
-            rest = rest << Byte.SIZE | key[next] & 0xff;
+            rest = rest << Byte.SIZE | (key[next] & 0xff);
         }
         return mix(hash ^ rest);
     }

@@ -210,8 +210,8 @@ final class PurgeRequestHandler {
         List<Integer> agreed = places(
                 items,
                 item -> isRepeated
-                        || watch != null
-                                && item.digest().equals(watch.confirmed().get(item.key())));
+                        || (watch != null
+                                && item.digest().equals(watch.confirmed().get(item.key()))));
         for (int place : agreed) {
             Candidate item = items.get(place);
             if (tombstones.remove(item) && !item.isPurge()) {

@@ -51,7 +51,7 @@ final class PurgeSweep {
             endOne();
         } else if (purgeLane.isBusy()) {
             purgeLane.later(PurgeLane.SECOND_NANOS, this::next);
-        } else if (!batches.isEmpty() || wantsPage && readPage()) {
+        } else if (!batches.isEmpty() || (wantsPage && readPage())) {
             new Turn().start(batches.remove());
         } else {
             endOne();

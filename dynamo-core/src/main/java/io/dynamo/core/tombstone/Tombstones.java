@@ -255,7 +255,7 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
      * @throws StorageException if the storage cannot be read
      */
     public boolean hasHint(StoredKey key) {
-        return !replica.owns(key) && replica.isStaged(key) || replica.hint(key) != StoredRecord.NONE;
+        return (!replica.owns(key) && replica.isStaged(key)) || replica.hint(key) != StoredRecord.NONE;
     }
 
     /**

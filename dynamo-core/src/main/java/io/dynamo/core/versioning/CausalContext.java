@@ -56,7 +56,7 @@ public final class CausalContext {
         for (int i = 0; i < detached.length; i++) {
             int at = context.indexOf(detached[i].actor());
             boolean isNext = detached[i].counter() <= (at < 0 ? 0 : counters[at]) + 1;
-            if (isNext || i > 0 && detached[i - 1].compareTo(detached[i]) >= 0) {
+            if (isNext || (i > 0 && detached[i - 1].compareTo(detached[i]) >= 0)) {
                 return null;
             }
         }

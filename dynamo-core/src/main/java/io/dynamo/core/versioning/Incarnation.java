@@ -41,7 +41,7 @@ public final class Incarnation {
     public static Incarnation of(long startedMillis, byte[] directory, long chance) {
         long started = Math.min(MILLIS_MAX, Math.max(0, startedMillis));
         long tag = tagOf(directory) & 0xffff_ffffL;
-        return new Incarnation(started << MILLIS_SHIFT | tag >>> MILLIS_SHIFT, tag << TAG_SHIFT | chance & CHANCE);
+        return new Incarnation(started << MILLIS_SHIFT | tag >>> MILLIS_SHIFT, tag << TAG_SHIFT | (chance & CHANCE));
     }
 
     /** Returns the part of a directory's id that its incarnations contain. */

@@ -139,7 +139,7 @@ public final class VersionSet {
             Version latest = latestAttempt(version);
             // The stored versions were written earlier, so an equal timestamp does not save them.
             boolean mayBeNewer = latest.timestamp() > Math.min(named, newest.timestamp());
-            if (version == newest || mayBeNewer && latest.timestamp() <= trusted) {
+            if (version == newest || (mayBeNewer && latest.timestamp() <= trusted)) {
                 kept.add(version);
             }
         }

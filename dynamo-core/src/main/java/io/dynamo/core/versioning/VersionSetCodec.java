@@ -215,7 +215,7 @@ public final class VersionSetCodec {
             throw in.malformed("a context that is not in normal form");
         }
         for (int i = counters.length; i < actors.length; i++) {
-            if (context.indexOf(actors[i]) >= 0 || i > counters.length && actors[i - 1].equals(actors[i])) {
+            if (context.indexOf(actors[i]) >= 0 || (i > counters.length && actors[i - 1].equals(actors[i]))) {
                 throw in.malformed("an actor twice");
             }
         }

@@ -47,7 +47,8 @@ public final class FrameBatch {
 
     /** Returns whether a frame should still go into this batch. An empty one takes any frame. */
     public boolean hasRoomFor(Frame frame) {
-        return frames.isEmpty() || frames.size() < FRAMES_MAX && encodedBytes + encodedBytes(frame.size()) <= BYTES_MAX;
+        return frames.isEmpty()
+                || (frames.size() < FRAMES_MAX && encodedBytes + encodedBytes(frame.size()) <= BYTES_MAX);
     }
 
     public void add(byte[] frame) {

@@ -178,9 +178,9 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
 
     /** The trace of a write lists all versions of its key. */
     private static boolean isTracedWrite(Message request) {
-        return request instanceof PutRequest put && put.getOptions().getTrace()
-                || request instanceof DeleteRequest delete
-                        && delete.getOptions().getTrace();
+        return (request instanceof PutRequest put && put.getOptions().getTrace())
+                || (request instanceof DeleteRequest delete
+                        && delete.getOptions().getTrace());
     }
 
     private @Nullable String missing(List<String> names, @Nullable Rule rule, String store, boolean mayWrite) {

@@ -192,7 +192,8 @@ public final class Dashboard implements AutoCloseable {
          */
         public Dashboard start(int port) {
             InetSocketAddress socket = new InetSocketAddress(address, port);
-            if (socket.isUnresolved() || token.isEmpty() && !socket.getAddress().isLoopbackAddress()) {
+            if (socket.isUnresolved()
+                    || (token.isEmpty() && !socket.getAddress().isLoopbackAddress())) {
                 throw new IllegalArgumentException("address = " + address
                         + "; allowed: a loopback address, or with a token any address of this machine");
             }

@@ -76,9 +76,9 @@ class Annotations extends JacksonAnnotationIntrospector {
         protected <A extends Annotation> @Nullable A _findAnnotation(Annotated element, Class<A> kind) {
             Class<?> owner =
                     element instanceof AnnotatedMember member ? member.getDeclaringClass() : element.getRawType();
-            boolean applies = !owner.isRecord() && !Enum.class.isAssignableFrom(owner)
+            boolean applies = (!owner.isRecord() && !Enum.class.isAssignableFrom(owner))
                     || kind == JsonTypeName.class
-                    || CONVERSIONS.contains(kind) && Shapes.isWhole(owner);
+                    || (CONVERSIONS.contains(kind) && Shapes.isWhole(owner));
             return applies ? element.getAnnotation(kind) : null;
         }
 

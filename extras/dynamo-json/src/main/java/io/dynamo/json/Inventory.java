@@ -113,7 +113,7 @@ final class Inventory {
             fields.addAll(List.of(base.getDeclaredFields()));
         }
         // The fields of other implementations, such as Guava's or Kotlin's, hold the elements themselves.
-        if (type.hasRawClass(value.getClass()) || base != Object.class && ClassUtil.isConcrete(base)) {
+        if (type.hasRawClass(value.getClass()) || (base != Object.class && ClassUtil.isConcrete(base))) {
             for (Field field : fields) {
                 if (!field.isSynthetic() && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
                     // Applications open their packages to Jackson, not to this module.

@@ -94,7 +94,8 @@ final class Jackson {
                 || type.isTypeOrSubTypeOf(LinkedHashMap.class)
                 || type.getRawClass().getName().startsWith("java.util.Sequenced")
                 || type.isTypeOrSubTypeOf(PriorityQueue.class)
-                || !isNatural && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class))) {
+                || (!isNatural
+                        && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class)))) {
             throw new IllegalArgumentException(field + " is a " + type.toCanonical()
                     + ", whose order would be lost; allowed: a List, a Set, a Map, or one sorted by natural order");
         }

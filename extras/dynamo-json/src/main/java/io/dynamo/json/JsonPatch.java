@@ -135,7 +135,7 @@ final class JsonPatch implements JsonDocuments.Patch {
             return true;
         }
         JsonNode value = StoredForm.read(document, path);
-        require(StoredForm.isAbsent(value) || value.isContainer() && value.isEmpty(), path, value, "a set");
+        require(StoredForm.isAbsent(value) || (value.isContainer() && value.isEmpty()), path, value, "a set");
         return false;
     }
 

@@ -79,7 +79,7 @@ sealed interface Shape {
         void enter(String path, JsonNode before, JsonNode after, Consumer<JsonNode> members) {
             if (after.isNull()) {
                 replace(path, before, "null");
-            } else if (path.isEmpty() || before.isObject() && StoredForm.isObject(stored, path)) {
+            } else if (path.isEmpty() || (before.isObject() && StoredForm.isObject(stored, path))) {
                 members.accept(before);
             } else if (before.isObject() && stored.get(path).isEmpty()) {
                 keep(path, Document.BRANCH);

@@ -102,7 +102,7 @@ final class Shapes {
         if (isMap(type)) {
             return new Shape.Entries(of(type.getContentType(), field, place));
         }
-        if (type.isArrayType() || type.isCollectionLikeType() && isIn("java.util", type)) {
+        if (type.isArrayType() || (type.isCollectionLikeType() && isIn("java.util", type))) {
             of(type.getContentType(), field, place == Place.WHOLE ? place : Place.ELEMENT);
             return type.isTypeOrSubTypeOf(Set.class)
                     ? new Shape.Elements(new Shape.Value(type.getContentType()))
@@ -171,7 +171,7 @@ final class Shapes {
         return type.isPrimitive()
                 || type.getRawClass().isEnum()
                 || SCALARS.contains(type.getRawClass())
-                || isIn("java.time", type) && type.isTypeOrSubTypeOf(Serializable.class);
+                || (isIn("java.time", type) && type.isTypeOrSubTypeOf(Serializable.class));
     }
 
     private static boolean isIn(String packageName, JavaType type) {

@@ -102,7 +102,7 @@ abstract class DataCommand implements Callable<Integer> {
                             case '\n' -> "\\n";
                             case '\t' -> "\\t";
                             default ->
-                                c < ' ' || c == 0x7f || c > 0x7f && !isText
+                                c < ' ' || c == 0x7f || (c > 0x7f && !isText)
                                         ? "\\x" + HexFormat.of().toHexDigits((byte) c)
                                         : String.valueOf((char) c);
                         }));

@@ -56,8 +56,8 @@ final class Settings {
      * rejects unknown ones.
      */
     DynamoConfig ofClient() {
-        return select((name, setting) ->
-                name.startsWith(CLIENT) || setting.origin().startsWith(PREFIX) && !SettingNames.isInKnownSection(name));
+        return select((name, setting) -> name.startsWith(CLIENT)
+                || (setting.origin().startsWith(PREFIX) && !SettingNames.isInKnownSection(name)));
     }
 
     private DynamoConfig select(BiPredicate<String, Setting> isWanted) {

@@ -64,7 +64,7 @@ record AttributeCodec(ConversionService conversion) {
     private static ObjectInputFilter explained(ObjectInputFilter filter) {
         return info -> {
             Status status = filter.checkInput(info);
-            if (status == Status.REJECTED || status == Status.UNDECIDED && needsPattern(info.serialClass())) {
+            if (status == Status.REJECTED || (status == Status.UNDECIDED && needsPattern(info.serialClass()))) {
                 throw new IllegalArgumentException("an attribute of a session contains " + info.serialClass()
                         + " at depth " + info.depth()
                         + "; allowed: up to depth " + DEPTH_MAX

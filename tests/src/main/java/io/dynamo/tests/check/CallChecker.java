@@ -138,7 +138,7 @@ public final class CallChecker {
 
     private boolean mayMiss(CallEvent read, CallEvent write, long mark) {
         return exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, !read.mustSee(write, mark))
-                || read.consistency != Consistency.CONVERGED && isReadAfterDataLoss(write, read);
+                || (read.consistency != Consistency.CONVERGED && isReadAfterDataLoss(write, read));
     }
 
     private void checkNotRemoved(CallEvent read, CallEvent write, long mark) {

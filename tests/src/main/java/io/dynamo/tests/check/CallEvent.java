@@ -57,7 +57,7 @@ public final class CallEvent {
 
         /** Creates a content from the numbers of the writes whose items were found. */
         public static Content of(Stream<Integer> items, long sum, long balance) {
-            return new Content(items.mapToLong(item -> 1L << 2 * item).reduce(0, (a, b) -> a | b), sum, balance);
+            return new Content(items.mapToLong(item -> 1L << (2 * item)).reduce(0, (a, b) -> a | b), sum, balance);
         }
 
         /** Returns the marks of the items and of the adds. */
@@ -105,8 +105,8 @@ public final class CallEvent {
     /** Returns whether this call is promised to see an earlier write, or one of its marks. */
     boolean mustSee(CallEvent write, long mark) {
         return consistency == Consistency.CONVERGED
-                || consistency == Consistency.MAJORITY && write.consistency == Consistency.MAJORITY
-                || consistency != Consistency.SLOPPY && (onAllOwners & mark) != 0;
+                || (consistency == Consistency.MAJORITY && write.consistency == Consistency.MAJORITY)
+                || (consistency != Consistency.SLOPPY && (onAllOwners & mark) != 0);
     }
 
     static String describe(long marks) {

@@ -246,9 +246,9 @@ public final class HistoryChecker {
                         ? write.beganNanos - history.writes.get(value).okNanos()
                         : 0;
                 boolean mustWin = hadSeenIt
-                        || laterNanos > 0
+                        || (laterNanos > 0
                                 && !history.exemptions.applies(
-                                        Exemption.CLOCKS_CHOOSE_THE_WINNER, laterNanos <= history.skewNanosMax);
+                                        Exemption.CLOCKS_CHOOSE_THE_WINNER, laterNanos <= history.skewNanosMax));
                 if (mustWin && mustSurvive(write) && !isRestored(value)) {
                     add(
                             "I12",

@@ -79,7 +79,7 @@ final class Application {
     }
 
     private static long amount(int number) {
-        return 1L << 2 * number;
+        return 1L << (2 * number);
     }
 
     /** Watches some records and counters. The others are left alone, since the reads of a watch repair replicas. */

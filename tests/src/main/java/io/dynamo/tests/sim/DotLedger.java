@@ -131,7 +131,8 @@ final class DotLedger {
                 && first.expiresAtMillis() == other.expiresAtMillis()
                 && (other.isDropped() || Objects.equals(first.content(), other.content()))
                 && (first.isRepeat()
-                        || first.timestamp() == other.timestamp() && Objects.equals(first.remains(), other.remains()));
+                        || (first.timestamp() == other.timestamp()
+                                && Objects.equals(first.remains(), other.remains())));
     }
 
     private void enterWrite(String node, String key, Version version) {

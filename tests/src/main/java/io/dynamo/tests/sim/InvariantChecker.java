@@ -417,12 +417,12 @@ final class InvariantChecker {
                             .context()
                             .join(forgotten(id, name))
                             .covers(written)
-                    || hint != null
+                    || (hint != null
                             && HintChecker.parse(hint)
                                     .set()
                                     .context()
                                     .join(pruning.ofAny(name))
-                                    .covers(written);
+                                    .covers(written));
 
             copies += isThere ? 1 : 0;
         }

@@ -129,7 +129,7 @@ final class Nemesis {
 
     private void crash(String id, long lastsNanos) {
         boolean isSynced = plan.profile().shape().synced();
-        if (cluster.machine(id).run == null || !isSynced && !destructible.contains(id)) {
+        if (cluster.machine(id).run == null || (!isSynced && !destructible.contains(id))) {
             return;
         }
         cluster.crash(id);

@@ -91,11 +91,11 @@ final class PurgeChecker {
 
     private boolean knows(String owner, StoredKey key, CausalContext context) {
         byte[] record = cluster.machine(owner).disk.synced(KeySpace.RECORDS, key.bytes());
-        return record != null
+        return (record != null
                         && DotLedger.setIn(record)
                                 .context()
                                 .join(pruning.of(owner, key.toString()))
-                                .covers(context)
+                                .covers(context))
                 || hasPurged(owner, key.toString(), context);
     }
 

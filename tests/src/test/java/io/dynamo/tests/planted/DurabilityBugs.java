@@ -18,7 +18,7 @@ final class DurabilityBugs {
             PlantedBug.named("a record that is staged but not durable is acknowledged at once")
                     .in(
                             "UncommittedRecords",
-                            "if (uncommitted == null || uncommitted.isAhead() && uncommitted.batch().isAccepted) {",
+                            "if (uncommitted == null || (uncommitted.isAhead() && uncommitted.batch().isAccepted)) {",
                             "if (uncommitted == null || !uncommitted.batch().met.get()) {")
                     .breaks("I1", "I6", "I8")
                     .inProfile("swarm")

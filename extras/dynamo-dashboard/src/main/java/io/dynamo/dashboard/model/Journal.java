@@ -45,7 +45,7 @@ public final class Journal {
         Entry entry = new Entry(last, Json.write(new Numbered(last, type, data)));
         kept.addLast(entry);
         chars += entry.json().length();
-        while (kept.size() > KEPT_MAX || chars > CHARS_MAX && kept.size() > 1) {
+        while (kept.size() > KEPT_MAX || (chars > CHARS_MAX && kept.size() > 1)) {
             chars -= kept.removeFirst().json().length();
         }
         notifyAll();

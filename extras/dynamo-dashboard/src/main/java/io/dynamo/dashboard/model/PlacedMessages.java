@@ -45,7 +45,7 @@ final class PlacedMessages {
     static List<Message> of(RequestDone asked, RequestDone coordinated, List<Message> others) {
         PlacedMessages placed = new PlacedMessages(asked.trace().messages().stream()
                 .filter(message -> message.what() == What.FORWARD
-                        || message.to().equals(asked.node()) && message.what() != What.WRITE)
+                        || (message.to().equals(asked.node()) && message.what() != What.WRITE))
                 .toList());
         Duration later = Duration.between(begun(asked), begun(coordinated));
         placed.place(coordinated.node(), later, later.plus(coordinated.trace().quorumAt()));

@@ -107,7 +107,7 @@ public final class Members {
             return false;
         }
         Member member = latest().member(id);
-        return gone.contains(id) || member != null && hasLeft(member);
+        return gone.contains(id) || (member != null && hasLeft(member));
     }
 
     /** A successor whose replacement was aborted before its first start may still join. */

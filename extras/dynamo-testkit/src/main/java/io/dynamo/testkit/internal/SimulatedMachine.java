@@ -157,7 +157,7 @@ public final class SimulatedMachine {
 
     boolean isBusy(long nowNanos) {
         return disk.busyUntilNanos() > nowNanos + BUSY_NANOS
-                || run != null && run.runtime.pausedUntilNanos() > nowNanos;
+                || (run != null && run.runtime.pausedUntilNanos() > nowNanos);
     }
 
     public boolean isReady() {

@@ -184,7 +184,7 @@ public record SimulationProfile(
             if (repairEvery.isNegative()) {
                 throw new IllegalArgumentException("bounds.repairEvery = " + repairEvery + "; allowed: zero or more");
             }
-            if (purgeEvery.isNegative() || repairEvery.isZero() && !purgeEvery.isZero()) {
+            if (purgeEvery.isNegative() || (repairEvery.isZero() && !purgeEvery.isZero())) {
                 throw new IllegalArgumentException(
                         "bounds.purgeEvery = " + purgeEvery + "; allowed: zero, or more if bounds.repairEvery is set");
             }

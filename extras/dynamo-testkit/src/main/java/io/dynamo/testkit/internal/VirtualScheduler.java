@@ -92,7 +92,7 @@ public final class VirtualScheduler {
 
         private void happen() {
             Runnable what = task;
-            if (what == null || owner != null && !owner.isAlive()) {
+            if (what == null || (owner != null && !owner.isAlive())) {
                 return;
             }
             if (owner != null && owner.pausedUntilNanos() > nowNanos) {
