@@ -67,7 +67,8 @@ final class DocumentBugs {
                     .failsTest("FloorTest", "floor_thatIsAheadOfAllClocks_keepsRising"),
             named("a change is stamped and accepted below the floor")
                     .in("Document", "floorMillis + ABOVE_FLOOR_MILLIS", "0")
-                    .in("Coordinator", "refuseBelowFloor(key, command);", ""),
+                    .in("Coordinator", "refuseBelowFloor(key, command);", "")
+                    .failsTest("FloorTest", "put_stampedBelowTheFloor_isRefused_unlessItWasApplied"),
             named("a complete read ignores hints")
                     .in("CompleteReadRequest", "askedNext : asked)", "askedNext : new ArrayList<Peer>())")
                     .failsTest("SettlingTest", "addInAHintOnly_survivesSettling"),
