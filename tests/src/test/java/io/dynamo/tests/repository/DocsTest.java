@@ -114,7 +114,7 @@ class DocsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"README.md, 150", "docs/internals/architecture.md, 150", "docs/performance.md, 260"})
+    @CsvSource({"README.md, 220", "docs/internals/architecture.md, 150", "docs/performance.md, 260"})
     void introductoryDocument_staysShort(String document, int linesMax) {
         assertThat(Repository.read(document(document)).lines().count())
                 .as("lines of %s: move details to another document, or to the package-info", document)

@@ -19,12 +19,41 @@ class ReadmeTest {
     private Path directory;
 
     @Test
-    void readmeAndGuide_everySnippet_compilesAndRuns() throws Exception {
-        String readme = document("README.md") + document("docs/guide.md");
-        Snippets runner = new Snippets(directory, readme + document("docs/modelling.md"));
-        Map<String, String> snippets = Snippets.of(readme);
+    void readme_everySnippet_printsWhatItsCommentsSay() throws Exception {
+        String page = document("README.md");
+        Map<String, String> snippets = Snippets.of(page);
 
-        assertThat(snippets).containsOnlyKeys("first", "embed", "watch", "bulk", "cluster", "events");
+        assertThat(snippets).containsOnlyKeys("first", "main");
+        assertPrintsItsComments(page, snippets.get("first"));
+        assertPrintsItsComments(page, snippets.get("main") + "\nMain.main(new String[0]);");
+    }
+
+    @Test
+    void readme_onRocksDbAndGrpc_keepsTheDataOfTheFirstRun() throws Exception {
+        String page = document("README.md")
+                .replace("data/a", directory.resolve("data").toString().replace('\\', '/'))
+                .replace("7101", "0");
+        String program =
+                Snippets.of(page).get("main").replace("dynamo.conf", "durable.conf") + "\nMain.main(new String[0]);";
+
+        assertPrintsItsComments(page, program);
+        assertPrintsItsComments(page, program.replace("visits=1", "visits=2"));
+    }
+
+    @Test
+    void guide_reconciliationStrategies_printWhatTheirCommentsSay() throws Exception {
+        String page = document("docs/guide.md");
+
+        assertPrintsItsComments(page, Snippets.of(page).get("strategies"));
+    }
+
+    @Test
+    void guide_everySnippet_compilesAndRuns() throws Exception {
+        String page = document("docs/guide.md");
+        Snippets runner = new Snippets(directory, page);
+        Map<String, String> snippets = Snippets.of(page);
+
+        assertThat(snippets).containsOnlyKeys("embed", "strategies", "watch", "bulk", "cluster", "events");
         int number = 0;
         for (String snippet : snippets.values()) {
             runner.run("Snippet" + number++, snippet);
