@@ -37,7 +37,8 @@ class Annotations extends JacksonAnnotationIntrospector {
         if (element instanceof AnnotatedMethod method
                 && method.getDeclaringClass().isRecord()) {
             for (RecordComponent field : method.getDeclaringClass().getRecordComponents()) {
-                if (field.getName().equals(method.getName()) && field.isAnnotationPresent(StoredAs.class)) {
+                if (field.getName().equals(method.getName())
+                        && Shapes.fieldOf(field).isAnnotationPresent(StoredAs.class)) {
                     return PropertyName.construct(Shapes.storedName(field));
                 }
             }

@@ -1,6 +1,7 @@
 package io.dynamo.json;
 
 import java.io.Serializable;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -74,8 +75,17 @@ final class Shapes {
                 || Stream.of(type.getInterfaces()).anyMatch(Shapes::isWhole);
     }
 
+    /** Returns the field that holds a component. Java and Kotlin both put annotations there. */
+    static Field fieldOf(RecordComponent component) {
+        try {
+            return component.getDeclaringRecord().getDeclaredField(component.getName());
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("the record component " + component + " has no field", e);
+        }
+    }
+
     static String storedName(RecordComponent field) {
-        StoredAs name = field.getAnnotation(StoredAs.class);
+        StoredAs name = fieldOf(field).getAnnotation(StoredAs.class);
         return name == null ? field.getName() : name.value();
     }
 
@@ -112,6 +122,12 @@ final class Shapes {
             throw new IllegalArgumentException(field + " has the type " + type.toCanonical()
                     + ", which cannot be merged: mark the field or its type with @Whole to store it as one value");
         }
+        for (Field part : type.getRawClass().getDeclaredFields()) {
+            if (part.isAnnotationPresent(Sum.class) || part.isAnnotationPresent(StoredAs.class)) {
+                throw new IllegalArgumentException(field + "." + part.getName()
+                        + " has @Sum or @StoredAs, which work only in a record (in Kotlin, a @JvmRecord class)");
+            }
+        }
         if (type.getRawClass().isSealed()) {
             Stream.of(type.getRawClass().getPermittedSubclasses())
                     .forEach(each -> of(Jackson.MAPPER.constructType(each), field, place));
@@ -132,8 +148,8 @@ final class Shapes {
             JavaType type = Jackson.MAPPER
                     .getTypeFactory()
                     .resolveMemberType(component.getGenericType(), use.type.getBindings());
-            boolean isSum = component.isAnnotationPresent(Sum.class);
-            Place place = component.isAnnotationPresent(Whole.class) ? Place.WHOLE : use.place;
+            boolean isSum = fieldOf(component).isAnnotationPresent(Sum.class);
+            Place place = fieldOf(component).isAnnotationPresent(Whole.class) ? Place.WHOLE : use.place;
             if (isSum && place != Place.MERGED) {
                 throw new IllegalArgumentException(
                         name

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 /** Keeps the stored name of a renamed field, so that the old and the new class read and write the same data. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface StoredAs {
     /** {@return the name in the stored record} */
     String value();
